@@ -89,7 +89,6 @@ public final class ClockMonitor implements PromotionCheck {
   }
 
   /** The promotion has moved the clock to the time of the last record, which may be wrong. */
-  @Override
   public void promoted() {
     followQuorum();
   }

@@ -233,6 +233,14 @@ public final class DurableShard {
     gate.check = check;
   }
 
+  /**
+   * Adds a task that each new primary runs before its first command; before {@link #start}. Tasks
+   * run in order of registration.
+   */
+  public void onPromotion(Runnable task) {
+    gate.promotionTasks.add(task);
+  }
+
   /** The log is archived; before {@link #start}. */
   public void archive(ArchiveHold hold) {
     archive = hold;

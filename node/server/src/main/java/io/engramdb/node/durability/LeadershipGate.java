@@ -6,6 +6,8 @@ import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.shard.ShardTier;
 import io.engramdb.txlog.api.TxLog;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,6 +46,7 @@ final class LeadershipGate {
   private static final long CHECK_AGAIN_NANOS = 10 * NANOS_PER_MS;
 
   PromotionCheck check = PromotionCheck.NONE;
+  final List<Runnable> promotionTasks = new ArrayList<>();
 
   final SuccessorChoice successors = new SuccessorChoice();
 
@@ -275,7 +278,7 @@ final class LeadershipGate {
     stuckReported = false;
     LOG.info("primary of epoch {}", electedTerm);
     shard.lead(electedTerm, first);
-    check.promoted();
+    promotionTasks.forEach(Runnable::run);
   }
 
   private void handBackIfNotLeading(long term) {

@@ -17,7 +17,7 @@ public final class InitialSlots {
   private InitialSlots() {}
 
   /**
-   * Acts only on a primary whose log has no slot ownership yet. Shard thread only.
+   * Runs on a new primary before its first command, so that no command finds the slots missing.
    *
    * @param others the shards that have reported so far; it does not wait for more
    */

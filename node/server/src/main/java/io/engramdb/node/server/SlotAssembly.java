@@ -56,8 +56,10 @@ record SlotAssembly(SlotMover mover, MigrationCommands commands) {
             });
     if (context.clusterEnabled() && !context.isSnapshotter()) {
       SlotSet configured = SlotSet.parseOrNone(context.configuration().text("cluster-slots"));
+      storage
+          .durable()
+          .onPromotion(() -> InitialSlots.logIfAbsent(shard, configured, news::others));
       PeriodicTasks tasks = context.tasks();
-      tasks.add(() -> InitialSlots.logIfAbsent(shard, configured, news::others));
       tasks.add(mover::look);
       tasks.add(() -> news.look(status.report(), status.isPrimary() && mover.isSettled()));
     }

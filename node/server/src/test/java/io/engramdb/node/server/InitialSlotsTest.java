@@ -1,9 +1,14 @@
 package io.engramdb.node.server;
 
+import static io.engramdb.node.server.Pipelines.pipeline;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
+import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,6 +17,26 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Tag("cluster")
 class InitialSlotsTest {
+  @Test
+  void theFirstCommandsFindTheSlotsInTheLog(@TempDir Path root) throws Exception {
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode node = cluster.addShard("0-16383", 1).getFirst();
+      node.start();
+      // An elected node holds the write, and runs it directly after its promotion.
+      String commands = "SET a 1; HOTKEYS START METRICS 1 NET SLOTS 1 15495; HOTKEYS STOP";
+      AtomicReference<String> replies = new AtomicReference<>();
+      try (RespSocket client = new RespSocket(node.port)) {
+        Eventually.holds(
+            "the node takes a write",
+            () -> {
+              replies.set(pipeline(client, commands));
+              return replies.get().startsWith("+OK|");
+            });
+      }
+      assertEquals("+OK|+OK|+OK|", replies.get());
+    }
+  }
+
   @Test
   void aNewShardLeavesSlotsToTheirOwner(@TempDir Path root) throws Exception {
     try (TestCluster cluster = new TestCluster(root)) {

@@ -41,18 +41,18 @@ final class SimSlotNode implements SlotMover.Node {
   private final SimScheduler scheduler;
   private final SlotMover mover;
   private final ClusterNode self;
-  private final SlotSet initialSlots;
   private final Map<Integer, ShardDescriptor> others = new TreeMap<>();
   private final Map<Integer, Move> offered = new TreeMap<>();
 
   SimSlotNode(SimCluster cluster, int shardNumber, SimNode node, SlotSet initialSlots) {
     this.cluster = cluster;
-    this.initialSlots = initialSlots;
     this.node = node;
     number = shardNumber;
     scheduler = node.scheduler();
     self = new ClusterNode(shardId() + node.name(), node.name(), "", number + 1, 1, "", true);
     mover = new SlotMover(node.shard(), scheduler, node.workers(), this);
+    node.durable()
+        .onPromotion(() -> InitialSlots.logIfAbsent(node.shard(), initialSlots, List::of));
     scheduler.schedule(this::tick, TICK_MS);
   }
 
@@ -103,7 +103,6 @@ final class SimSlotNode implements SlotMover.Node {
 
   private void tick() {
     scheduler.schedule(this::tick, TICK_MS);
-    InitialSlots.logIfAbsent(node.shard(), initialSlots, List::of);
     mover.look();
     if (node.shard().state().leads() && mover.isSettled()) {
       announce();
