@@ -119,7 +119,8 @@ class RegionFaultsTest {
     reader.await("GET a", "$1|1|");
     String release =
         "CLUSTER MIGRATION RELEASE " + SlotImports.slot("a") + " " + "9".repeat(40) + " id";
-    assertEquals("+OK|", source.direct(0, release));
+    // The shard has written for an endpoint, so it reports its slots as joined.
+    assertEquals("+JOINED|", source.direct(0, release));
     long releasedMs = System.currentTimeMillis();
     for (int i = 1; i <= 2; i++) {
       assertEquals(":" + i + "|", source.direct(0, "INCR b"));
