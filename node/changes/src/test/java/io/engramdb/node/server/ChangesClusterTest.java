@@ -199,7 +199,9 @@ class ChangesClusterTest {
     reader.start("NOW SLOTS 0-1");
     RespSocket source = cluster.direct(0);
     String release = "CLUSTER MIGRATION RELEASE 1 " + NO_SHARD + " id";
-    Eventually.holds("the slot is released", () -> source.ask(release).equals("+OK|"));
+    // The reply is JOINED once an earlier test has written through an endpoint.
+    List<String> released = List.of("+OK|", "+JOINED|");
+    Eventually.holds("the slot is released", () -> released.contains(source.ask(release)));
     source.ask("FLUSHALL");
     RespSocket waiting = cluster.direct(2);
     waiting.send("CHANGES READ " + reader.cursor + "\r\n");
