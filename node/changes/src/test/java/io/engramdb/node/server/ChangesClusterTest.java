@@ -196,12 +196,13 @@ class ChangesClusterTest {
 
   @Test
   void aFlushOfReleasedSlotsCountsOnceTheyAreReclaimed() throws Exception {
+    // A write for an endpoint joins the shard's slots, which the reply to a release reports.
+    cluster.await(0, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+    run(client, "SET b 1");
     reader.start("NOW SLOTS 0-1");
     RespSocket source = cluster.direct(0);
     String release = "CLUSTER MIGRATION RELEASE 1 " + NO_SHARD + " id";
-    // The reply is JOINED once an earlier test has written through an endpoint.
-    List<String> released = List.of("+OK|", "+JOINED|");
-    Eventually.holds("the slot is released", () -> released.contains(source.ask(release)));
+    Eventually.holds("the slot is released", () -> source.ask(release).equals("+JOINED|"));
     source.ask("FLUSHALL");
     RespSocket waiting = cluster.direct(2);
     waiting.send("CHANGES READ " + reader.cursor + "\r\n");
