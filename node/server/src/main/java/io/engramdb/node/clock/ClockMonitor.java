@@ -89,6 +89,7 @@ public final class ClockMonitor implements PromotionCheck {
   }
 
   /** The promotion has moved the clock to the time of the last record, which may be wrong. */
+  @Override
   public void promoted() {
     followQuorum();
   }

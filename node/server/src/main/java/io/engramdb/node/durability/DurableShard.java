@@ -235,7 +235,7 @@ public final class DurableShard {
 
   /**
    * Adds a task that each new primary runs before its first command; before {@link #start}. Tasks
-   * run in order of registration.
+   * run in order of registration, after {@link PromotionCheck#promoted}.
    */
   public void onPromotion(Runnable task) {
     gate.promotionTasks.add(task);

@@ -278,6 +278,7 @@ final class LeadershipGate {
     stuckReported = false;
     LOG.info("primary of epoch {}", electedTerm);
     shard.lead(electedTerm, first);
+    check.promoted();
     promotionTasks.forEach(Runnable::run);
   }
 

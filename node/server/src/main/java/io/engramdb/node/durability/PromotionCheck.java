@@ -2,7 +2,7 @@ package io.engramdb.node.durability;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Decides whether and when an elected member is promoted. Shard thread only. */
+/** Takes part in a promotion, on the shard thread. */
 @NullMarked
 public interface PromotionCheck {
   PromotionCheck NONE = new PromotionCheck() {};
@@ -16,4 +16,7 @@ public interface PromotionCheck {
   default boolean confirmsClock() {
     return false;
   }
+
+  /** Runs on the new primary before its first command. */
+  default void promoted() {}
 }

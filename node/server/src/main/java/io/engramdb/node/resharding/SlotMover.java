@@ -239,7 +239,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       return;
     }
     if (slots.owned() == null) {
-      // The log has still to say what the shard was born with.
+      // Without cluster mode, the log records no slots. A peer's report also leads here.
       return;
     }
     Move arriving = slots.arriving();

@@ -149,7 +149,6 @@ record PeerAssembly(
         new ClockMonitor(
             storage.shard(), context.scheduler(), router, context.settings().self().name(), voters);
     storage.durable().checkPromotions(monitor);
-    storage.durable().onPromotion(monitor::promoted);
     context.tasks().add(monitor::poll);
     context.metrics().sources().add(monitor.metrics());
   }

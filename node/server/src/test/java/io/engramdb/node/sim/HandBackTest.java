@@ -120,7 +120,6 @@ class HandBackTest {
     ClockMonitor monitor =
         new ClockMonitor(node.shard(), node.scheduler(), node.router(), node.name(), () -> voters);
     node.durable().checkPromotions(monitor);
-    node.durable().onPromotion(monitor::promoted);
     poll(node, monitor);
   }
 
