@@ -84,10 +84,12 @@ class EncryptionScenario {
       Set<String> missed = expectedWithoutKey();
       missed.removeAll(searchWhileUsingEveryForm(cluster));
       assertEquals(Set.of(), missed);
+      awaitSpreadPrimaries(cluster);
       assertEquals("off", encryption(cluster).path("state").asText());
 
       try (CheckedLoad load = new CheckedLoad(cluster)) {
         cluster.run("up --data-key-file " + key.path());
+        awaitSpreadPrimaries(cluster);
         String first = awaitKeyOtherThan(cluster, "");
         assertEquals(Set.of(), newSearch(directory).searchDirectory().hits());
         load.awaitWrites();
@@ -225,6 +227,20 @@ class EncryptionScenario {
     Command.Result result = cluster.attempt(command);
     assertEquals(1, result.exitCode(), result::toString);
     assertTrue(result.err().contains(cause), result::toString);
+  }
+
+  /**
+   * Scaling or a rolling restart can leave both primaries in one process. One then moves, and
+   * {@code status} fails in the moment in which its shard has no primary.
+   */
+  private static void awaitSpreadPrimaries(ManagedCluster cluster) {
+    Await.until(
+        "the primaries are in different processes",
+        Cluster.HEAL_LIMIT,
+        () -> {
+          String first = cluster.primary(1).orElseThrow().process();
+          return !first.equals(cluster.primary(2).orElseThrow().process());
+        });
   }
 
   private static JsonNode encryption(ManagedCluster cluster) throws IOException {
