@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * Grows and shrinks a shard between one and five data nodes, one member at a time. A node joins
- * without a vote and gets one when it has caught up; a primary hands over before it is removed.
+ * without a vote and gets one when it has caught up. As in the real log, a primary never removes
+ * itself: if it failed halfway, a shard of two could elect nobody.
  */
 final class MemberChanges {
   private static final long POLL_NANOS = 100_000_000;
@@ -85,17 +86,26 @@ final class MemberChanges {
         new Step(
             world.members().stream().filter(each -> !each.name().equals(node.name())).toList(),
             primary -> {
-              // A successor whose clock is far ahead keeps handing leadership back.
-              boolean handsOver = primary.equals(node) && world.log().nowNs() < patienceNs;
-              if (handsOver) {
-                node.durable().handOver(null, 1000, _ -> {});
+              if (!primary.equals(node)) {
+                return true;
               }
-              return !handsOver;
+              if (world.log().nowNs() < patienceNs) {
+                node.durable().handOver(null, 1000, _ -> {});
+              } else {
+                // A successor whose clock is far ahead keeps handing leadership back.
+                cancelRemoval();
+              }
+              return false;
             },
             () -> {
               world.removeNode(node);
               completed++;
             });
+  }
+
+  /** Commits the old members again, because an earlier primary may have proposed the removal. */
+  private void cancelRemoval() {
+    step = new Step(List.copyOf(world.members()), _ -> true, () -> {});
   }
 
   private void propose(SimNode primary) {
