@@ -4,7 +4,6 @@ import static io.engramdb.node.server.ChangeReader.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
@@ -82,9 +81,7 @@ class ChangesClusterTest {
 
   @Test
   void theEventsOfAFurtherDatabaseFollowItsSlot() throws Exception {
-    for (int node = 0; node < 3; node++) {
-      cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
-    }
+    cluster.awaitLatestVersion();
     // Until then, MOVE would run as a transaction, whose events are DEL and SET.
     Eventually.holds("earlier slot moves have ended", () -> !cluster.node(1).exportsSlots());
     try (ChangeReader ofOne = new ChangeReader(cluster.node(0).port).start("NOW SLOTS 8192");
@@ -197,7 +194,7 @@ class ChangesClusterTest {
   @Test
   void aFlushOfReleasedSlotsCountsOnceTheyAreReclaimed() throws Exception {
     // A write for an endpoint joins the shard's slots, which the reply to a release reports.
-    cluster.await(0, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
+    cluster.awaitLatestVersion();
     run(client, "SET b 1");
     reader.start("NOW SLOTS 0-1");
     RespSocket source = cluster.direct(0);

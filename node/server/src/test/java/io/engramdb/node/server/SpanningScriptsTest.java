@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
-import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.script.ScriptCache;
 import io.engramdb.testing.SharedFixture;
@@ -55,9 +54,7 @@ class SpanningScriptsTest {
   static void start(@TempDir Path root) throws Exception {
     cluster = new TestCluster(root, 3, 256 << 20);
     cluster.startShards("0-5460", "5461-10922", "10923-16383");
-    for (int node = 0; node < 3; node++) {
-      cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
-    }
+    cluster.awaitLatestVersion();
   }
 
   @AfterEach

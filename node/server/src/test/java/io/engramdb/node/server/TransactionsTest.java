@@ -6,7 +6,6 @@ import static io.engramdb.node.server.Pipelines.exec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
@@ -44,9 +43,7 @@ class TransactionsTest {
   static void start(@TempDir Path root) throws Exception {
     cluster = new TestCluster(root, 3);
     cluster.startShards("0-5460", "5461-10922", "10923-16383");
-    for (int node = 0; node < 3; node++) {
-      cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
-    }
+    cluster.awaitLatestVersion();
     check(cluster.endpoint(0), "CONFIG SET atomic-multi-key yes", "+OK|");
   }
 

@@ -3,7 +3,6 @@ package io.engramdb.node.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
@@ -200,9 +199,7 @@ class LiveImportTest {
     try (StockRedis redis = redis("--repl-diskless-sync", "no", "--databases", "17");
         TestCluster cluster = new TestCluster(directory.resolve("cluster"), 2)) {
       cluster.startShards("0-8191", "8192-16383");
-      for (int node = 0; node < 2; node++) {
-        cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
-      }
+      cluster.awaitLatestVersion();
       String[] words = {
         url(redis.port()), "--to", "127.0.0.1:" + cluster.node(0).port, "--into-existing"
       };
