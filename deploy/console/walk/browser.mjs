@@ -3,6 +3,7 @@ import { execSync } from "node:child_process";
 import { chromium } from "playwright-core";
 import {
   DESKTOP,
+  findApiShardNames,
   findInaccessible,
   findMarkup,
   findOverflow,
@@ -123,6 +124,7 @@ export class Browser {
   async capture(name) {
     await this.page.getByRole("status", { name: "Loading" }).first().waitFor({ state: "detached" });
     await this.checkMarkup(name);
+    this.#report(name, await findApiShardNames(this.page));
     for (const view of VIEWS) {
       await showView(this.page, view);
       if (this.saveViews) await this.screenshot(name + view.suffix);

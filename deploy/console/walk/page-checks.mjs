@@ -51,6 +51,12 @@ export const findOverflow = (page) =>
 export const findMarkup = async (page) =>
   (await page.locator("#injected").count()) > 0 ? ["text was rendered as markup"] : [];
 
+/** The console says shard-1 where the API says shard 0001. */
+export const findApiShardNames = async (page) =>
+  ((await page.locator("body").innerText()).match(/\bshards? 0\d{3}\b/gi) ?? []).map(
+    (name) => `"${name}" is the API's name`,
+  );
+
 /** A step that shows that each check can fail. */
 export async function detectPlantedFaults(ui) {
   await ui.open("/");
@@ -58,9 +64,11 @@ export async function detectPlantedFaults(ui) {
     const nameless = body.appendChild(body.ownerDocument.createElement("button"));
     nameless.id = "injected";
     nameless.style.width = "2000px";
+    body.append("Shard 0001");
   });
   assert.match(String(await findInaccessible(ui.page)), /button-name/);
   assert.match(String(await findOverflow(ui.page)), /too wide/);
   assert.match(String(await findMarkup(ui.page)), /markup/);
+  assert.match(String(await findApiShardNames(ui.page)), /Shard 0001/);
   await ui.page.reload();
 }

@@ -1,3 +1,4 @@
+import { withShardNames } from "../clusters/shardNames";
 import { type Session, currentSession, storeSession } from "./session";
 import type { Responses } from "./types";
 
@@ -53,7 +54,8 @@ function failure({ status, response }: XMLHttpRequest) {
   const fallback = status
     ? `The request failed with status ${status}.`
     : "The control plane does not answer. Clusters do not need it to serve clients.";
-  return new ApiError(status, (response as { message?: string } | null)?.message ?? fallback);
+  const message = (response as { message?: string } | null)?.message;
+  return new ApiError(status, withShardNames(message ?? fallback));
 }
 
 export const fetchAction = <A extends keyof Responses>(action: A, input: object) =>

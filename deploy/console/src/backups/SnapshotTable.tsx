@@ -2,6 +2,7 @@ import { ArchiveIcon } from "lucide-react";
 import { perform } from "../api/client";
 import { useList } from "../api/queries";
 import type { Snapshot } from "../api/types";
+import { withShardNames } from "../clusters/shardNames";
 import { restorePath } from "../create/source";
 import { ActionLink } from "../forms/ActionButton";
 import { ActionDialog } from "../forms/ActionDialog";
@@ -24,7 +25,7 @@ export function SnapshotTable({ clusterName }: { clusterName?: string }) {
       columns={{
         Name: (snapshot) => <Captioned caption={snapshot.Source}>{snapshot.Name}</Captioned>,
         Status: (snapshot) => (
-          <Captioned caption={snapshot.StatusReason}>
+          <Captioned caption={snapshot.StatusReason && withShardNames(snapshot.StatusReason)}>
             <StatusBadge status={snapshot.Status} />
           </Captioned>
         ),

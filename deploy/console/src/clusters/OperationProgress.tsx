@@ -15,7 +15,7 @@ export function OperationProgress({ operation }: { operation: NonNullable<Cluste
           </small>
         </div>
         <progress
-          aria-label={operation.Description}
+          aria-label={withShardNames(operation.Description)}
           max={100}
           value={operation.Percent || undefined}
         />

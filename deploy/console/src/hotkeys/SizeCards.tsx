@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import { perform } from "../api/client";
 import { useCluster } from "../clusters/cluster";
-import { shardName } from "../clusters/shardNames";
+import { shardName, withShardNames } from "../clusters/shardNames";
 import { ActionButton } from "../forms/ActionButton";
 import { formatBytes, formatNumber } from "../text/format";
 import { Card } from "../ui/Card";
@@ -32,7 +32,7 @@ export function SizeCards() {
         {scan.error && <Notice tone="bad">{scan.error.message}</Notice>}
         {scan.data?.Failures.map(({ Shard, Reason }) => (
           <Notice key={Shard} tone="warning">
-            Incomplete: {shardName(Shard)} is missing ({Reason}).
+            Incomplete: {shardName(Shard)} is missing ({withShardNames(Reason)}).
           </Notice>
         ))}
         {scan.data?.Keys.length === 0 && <Empty title="No keys were found" />}

@@ -73,7 +73,7 @@ function Explanation({ problem }: { problem: Problem }) {
       <p>{withShardNames(problem.Cause)}</p>
       {problem.NextStep && (
         <p>
-          <strong>Next step:</strong> {problem.NextStep}
+          <strong>Next step:</strong> {withShardNames(problem.NextStep)}
         </p>
       )}
     </>

@@ -1,6 +1,7 @@
 import { useQueries } from "@tanstack/react-query";
 import { fetchAction } from "../api/client";
 import { isRunning } from "../clusters/cluster";
+import { shardName, withShardNames } from "../clusters/shardNames";
 import { formatDuration, formatList, formatNumber } from "../text/format";
 import { Badge, type Tone } from "../ui/Badge";
 import { Table } from "../ui/Table";
@@ -45,7 +46,7 @@ export function LinkTable({ regions }: { regions: Region[] }) {
           State: (row) => (
             <>
               <Badge tone={TONES[row.State] ?? "bad"}>{row.State}</Badge>
-              <small className="detail">{row.Reason}</small>
+              <small className="detail">{row.Reason && withShardNames(row.Reason)}</small>
             </>
           ),
           Lag: (row) => <span className="unbroken">{formatSeconds(row.LagSeconds)}</span>,
@@ -76,7 +77,7 @@ const unknown = (from: string, to: string, Reason: string): Row => ({
 function linksInto(to: string, peers: string[], { Links, SilentShards }: LinkSurvey): Row[] {
   const doubt =
     SilentShards.length > 0
-      ? `No primary in ${to} answers for shard ${formatList(SilentShards)}.`
+      ? `No primary in ${to} answers for ${formatList(SilentShards.map(shardName))}.`
       : undefined;
   const senders = new Set([...peers, ...Links.map((link) => link.Region)]);
   return [...senders].sort().map((from) => {

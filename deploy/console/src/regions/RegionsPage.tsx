@@ -2,6 +2,7 @@ import { GlobeIcon } from "lucide-react";
 import { Link } from "react-router";
 import { useList } from "../api/queries";
 import { clusterPath } from "../clusters/cluster";
+import { withShardNames } from "../clusters/shardNames";
 import { DeleteDialog, inUseBy } from "../forms/DeleteDialog";
 import { plural } from "../text/format";
 import { StatusBadge } from "../ui/Badge";
@@ -64,7 +65,7 @@ function GroupCard({ group }: { group: MultiRegionCluster }) {
         </>
       }
     >
-      {group.StatusReason && <Notice tone="warning">{group.StatusReason}</Notice>}
+      {group.StatusReason && <Notice tone="warning">{withShardNames(group.StatusReason)}</Notice>}
       <div className="regions stack">
         <Table
           rows={group.Clusters}
