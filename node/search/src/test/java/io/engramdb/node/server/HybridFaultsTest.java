@@ -5,7 +5,6 @@ import static io.engramdb.node.server.SearchReplies.words;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.Bytes;
-import io.engramdb.node.base.FeatureVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -45,10 +44,7 @@ class HybridFaultsTest {
   void everyAnswerEqualsTheModel(@TempDir Path root) throws Exception {
     try (SearchCluster cluster = new SearchCluster(root)) {
       cluster.start();
-      for (int node = 0; node < SearchCluster.NODES; node++) {
-        cluster.nodes.await(
-            node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
-      }
+      cluster.nodes.awaitLatestVersion();
       SearchCluster.Client client = cluster.new Client(SEED);
       client.read(
           command(

@@ -6,7 +6,6 @@ import static io.engramdb.node.server.Pipelines.countDuring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.DatabaseSlots;
-import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.SharedFixture;
@@ -51,8 +50,8 @@ class EndpointDatabasesTest {
     for (int node : REPLICATED) {
       startReplicated(node);
     }
+    cluster.awaitLatestVersion();
     for (int node = 0; node < 5; node++) {
-      cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
       cluster.await(node, "CLUSTER INFO", "cluster_state:ok");
     }
   }
