@@ -11,6 +11,8 @@ import java.util.concurrent.FutureTask;
 
 /** Sends pipelines over a {@link RespSocket} and checks their replies. */
 final class Pipelines {
+  private static final int INCREMENTS_PER_BATCH = 50;
+
   private Pipelines() {}
 
   /** Sends commands, separated by "; ", as one pipeline and returns their replies. */
@@ -69,28 +71,34 @@ final class Pipelines {
 
   /**
    * Keeps pipelines in flight while the action runs, and returns how often the key was incremented.
+   * The action starts after the first pipeline's replies, so the key's first owner has served it.
    */
   static int countDuring(RespSocket client, String key, Callable<?> action) throws Exception {
-    int depth = 50;
     String batch =
         ("INCR " + key + "\r\nMULTI\r\nINCRBY " + key + " 0\r\nEXEC\r\nGET " + key + "\r\n")
-            .repeat(depth);
+            .repeat(INCREMENTS_PER_BATCH);
     FutureTask<?> task = new FutureTask<>(action);
-    client.send(batch);
+    client.send(batch + batch);
+    int count = checkIncrements(client, 0);
     Thread.ofPlatform().start(task);
-    int count = 0;
     for (boolean more = true; more; ) {
       more = !task.isDone();
       client.send(more ? batch : "");
-      for (int i = 0; i < depth; i++) {
-        String n = Integer.toString(++count);
-        assertEquals(
-            ":" + n + "|+OK|+QUEUED|*1|:" + n + "|$" + n.length() + "|" + n + "|",
-            client.reply() + client.reply() + client.reply() + client.reply() + client.reply());
-      }
+      count = checkIncrements(client, count);
     }
     task.get();
     return count;
+  }
+
+  /** Checks the replies to one batch of {@link #countDuring}, and returns the new count. */
+  private static int checkIncrements(RespSocket client, int before) throws IOException {
+    for (int i = 1; i <= INCREMENTS_PER_BATCH; i++) {
+      String n = Integer.toString(before + i);
+      assertEquals(
+          ":" + n + "|+OK|+QUEUED|*1|:" + n + "|$" + n.length() + "|" + n + "|",
+          client.reply() + client.reply() + client.reply() + client.reply() + client.reply());
+    }
+    return before + INCREMENTS_PER_BATCH;
   }
 
   /** Keeps pipelines of reads in flight while the action runs. Every value names its key. */

@@ -110,6 +110,7 @@ class AsyncEndpointTest {
       int count = countDuring(client, "a", () -> cluster.move("a", 0));
       requireEarlyReplies(cluster, 1);
       check(client, "INCR a; MSET b 1 d 2; WAIT 0 0", ":" + (count + 1) + "|+OK|:0|");
+      requireEarlyReplies(cluster, 0);
       checkContains(cluster.direct(1), "CLIENT LIST", " durability=async ");
       check(client, "RESET; CLIENT DURABILITY", "+RESET|$4|sync|");
       RespSocket other = cluster.direct(1);
