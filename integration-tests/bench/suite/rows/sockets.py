@@ -1,5 +1,6 @@
 """The CPU time that an I/O thread takes off the thread that executes commands."""
 
+import signal
 from dataclasses import replace
 
 from ..clients import GET, Load, Sample, fill_strings
@@ -27,6 +28,22 @@ class ThreadLoad(Load):
         return sample
 
 
+class SuspendingLoad(ThreadLoad):
+    """Suspends the server between loads, because Valkey's I/O thread spins after a load ends."""
+
+    def run(self, server: Server, seconds: float) -> Sample:
+        process = server.origin
+        assert isinstance(process, Lone)
+        resume(process)
+        sample = super().run(server, seconds)
+        process.child.process.send_signal(signal.SIGSTOP)
+        return sample
+
+
+def resume(process: Lone) -> None:
+    process.child.process.send_signal(signal.SIGCONT)
+
+
 def io_threads(context: Context) -> list[Line]:
     directory = context.disk()
     files = tls_flags(directory)
@@ -40,6 +57,8 @@ def io_threads(context: Context) -> list[Line]:
             if name == "valkey"
             else EngramNode(name, home, HEAP, flags=flags)
         )
+        # A suspended process would not handle the signal that stops it.
+        context.callback(resume, process)
         fill_strings(process, KEYS)
         return process, Front(name, tls_port, process)
 
@@ -47,8 +66,10 @@ def io_threads(context: Context) -> list[Line]:
     lines = []
     certificates = ("", str(directory / CERTIFICATE))
     for certificate, ports in zip(certificates, zip(*servers, strict=True), strict=True):
-        load = replace(GET, certificate=certificate).as_a(ThreadLoad)
-        rounds = context.measure([Side(port, load) for port in ports])
+        load = replace(GET, certificate=certificate)
+        *engrams, valkey = ports
+        sides = [Side(port, load.as_a(ThreadLoad)) for port in engrams]
+        rounds = context.measure([*sides, Side(valkey, load.as_a(SuspendingLoad))])
         for port, limit in zip(ports[1:], (0.4, 1.0), strict=True):
             line = rounds.against(
                 port.name,
