@@ -23,6 +23,7 @@ EXPORTED_SHARE = 0.8
 def indexes(context: Context) -> list[Line]:
     documents, directory = context.sizes.indexed_documents, context.disk()
     server = context.run_server(lambda: EngramNode("engram", directory / "engram", HEAP))
+    context.prepare(server)
     _write(server, documents)
     with Resp(server.port) as client:
         client.ask("SAVE")
