@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of the previous release rises to feature version 3 under checked load. */
+/** A cluster of the previous release rises to feature version 4 under checked load. */
 @NullMarked
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FeatureVersionScenario {
   private static final String GATED = "needs feature version 2";
-  private static final String TOO_OLD = "feature version 3, which needs a newer build of Engram";
+  private static final String TOO_OLD = "feature version 4, which needs a newer build of Engram";
 
   /** A key of each shard. */
   private static final List<String> KEYS = List.of("b", "a");
@@ -84,7 +84,7 @@ class FeatureVersionScenario {
       takeSnapshots(2);
       assertPreviousReleaseIsRefused();
       for (Member member : dataNodes(2)) {
-        assertTrue(info(member, "catalog").contains("feature_version:3\r"), member.name());
+        assertTrue(info(member, "catalog").contains("feature_version:4\r"), member.name());
       }
       cluster.run("failover --shard " + primary(2).name());
       assertEquals(5, call(primary(2).port(), "TALLY.GET", KEYS.getLast(), "0").number());
@@ -159,7 +159,7 @@ class FeatureVersionScenario {
 
   private void assertPreviousReleaseIsRefused() throws IOException {
     cluster.useLauncher(previous);
-    assertContains("(feature version 3), which is newer", cluster.attempt("upgrade").err());
+    assertContains("(feature version 4), which is newer", cluster.attempt("upgrade").err());
     assertContains(TOO_OLD, joinWithPreviousRelease().toString());
 
     Member leader = primary(2);

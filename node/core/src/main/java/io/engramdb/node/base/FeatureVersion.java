@@ -12,7 +12,8 @@ public enum FeatureVersion {
   INITIAL(0),
   CATALOG(1),
   EXTENSIONS(2),
-  CLOCK_STEPS(3);
+  CLOCK_STEPS(3),
+  EXTENDED_TRANSACTIONS(4);
 
   /** The newest version that this build supports. A cluster rises to it by itself. */
   public static final FeatureVersion LATEST = values()[values().length - 1];
@@ -130,5 +131,10 @@ public enum FeatureVersion {
   /** Whether a region may log and send the operations that release 0.3 does not know. */
   public boolean supportsExtendedOperations() {
     return isAtLeast(CLOCK_STEPS);
+  }
+
+  /** Whether shards understand the calls and records of transactions that release 0.4 lacks. */
+  public boolean supportsExtendedTransactions() {
+    return isAtLeast(EXTENDED_TRANSACTIONS);
   }
 }

@@ -6,6 +6,7 @@ import static io.engramdb.node.server.Pipelines.countDuring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class AsyncEndpointTest {
   @TempDir Path root;
 
   private static void awaitFeatureVersion(TestCluster cluster, int node) throws Exception {
-    cluster.await(node, "INFO catalog", "feature_version:3");
+    cluster.await(node, "INFO catalog", "feature_version:" + FeatureVersion.LATEST.number());
   }
 
   private TestCluster threeNodes() throws Exception {
