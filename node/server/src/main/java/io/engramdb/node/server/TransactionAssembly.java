@@ -5,9 +5,9 @@ import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.RespWriters;
 import io.engramdb.node.shard.Workers;
-import io.engramdb.node.transaction.Host;
 import io.engramdb.node.transaction.PeerShards;
 import io.engramdb.node.transaction.Transactions;
+import io.engramdb.node.transaction.common.Host;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 

@@ -7,6 +7,7 @@ import io.engramdb.node.extension.Peers;
 import io.engramdb.node.extension.PrimaryCall;
 import io.engramdb.node.peer.CallType;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.common.Shards;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Request;
 import java.util.Map;

@@ -2,6 +2,9 @@ package io.engramdb.node.transaction;
 
 import io.engramdb.node.admin.StatusSource;
 import io.engramdb.node.admin.v1.MemberStatus;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.coordinator.Coordinator;
+import io.engramdb.node.transaction.participant.Drafts;
 import io.engramdb.node.transaction.records.TransactionRecords;
 
 /** {@code INFO transactions}. Shard thread only. */

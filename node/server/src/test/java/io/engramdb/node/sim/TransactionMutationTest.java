@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 @NullMarked
 @Tag("long")
 class TransactionMutationTest {
-  private static final String PARTICIPANT = "transaction.Participant";
-  private static final String DECISIONS = "transaction.Decisions";
-  private static final String DRAFTS = "transaction.Drafts";
-  private static final String LOCKED_KEYS = "transaction.LockedKeys";
-  private static final String MUTANTS = "transaction.TransactionMutants";
+  private static final String PARTICIPANT = "transaction.participant.Participant";
+  private static final String DECISIONS = "transaction.coordinator.Decisions";
+  private static final String DRAFTS = "transaction.participant.Drafts";
+  private static final String LOCKED_KEYS = "transaction.participant.LockedKeys";
+  private static final String MUTANTS = "transaction.participant.TransactionMutants";
 
   private static final String HALF = "half a transaction";
   private static final String CYCLE = "not strictly serializable";
@@ -56,7 +56,7 @@ class TransactionMutationTest {
       case READER_LOSES_ITS_LOCKS ->
           new Mutant(PARTICIPANT, redirects("confirm", "take", MUTANTS + "$AnyDraft"), CYCLE);
       case KEY_CHANGES_DURING_A_READ ->
-          new Mutant("transaction.LockTable", skips("changing", "forEach"), CYCLE);
+          new Mutant("transaction.participant.LockTable", skips("changing", "forEach"), CYCLE);
       case LOCKS_IN_OPPOSITE_ORDERS ->
           new Mutant(DRAFTS, redirects("isTaken", "compare", MUTANTS), "no progress");
       case PREPARED_KEY_IS_DUE, MEMORY_FILLS_BESIDE_A_PREPARED_KEY ->

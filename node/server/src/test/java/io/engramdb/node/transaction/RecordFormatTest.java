@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader;
+import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Decision;
 import io.engramdb.node.transaction.v1.Prepare;

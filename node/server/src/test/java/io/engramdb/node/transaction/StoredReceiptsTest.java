@@ -2,6 +2,7 @@ package io.engramdb.node.transaction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Prepare;
 import java.util.HexFormat;

@@ -18,7 +18,7 @@ import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.node.shard.ReplayExecutor;
-import io.engramdb.node.transaction.Messages;
+import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Prepare;
 import io.engramdb.snapshot.archive.ArchiveException;

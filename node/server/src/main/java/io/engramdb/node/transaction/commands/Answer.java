@@ -1,0 +1,59 @@
+package io.engramdb.node.transaction.commands;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Result;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a command across shards.
+ *
+ * @param reply in RESP; empty if the command is blocked
+ * @param script what a script has left to do after the commit
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+public record Answer(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Nullable Journal script)
+    implements ClientRequest.Output {
+  /**
+   * A command that has found nothing.
+   *
+   * @param again the request to repeat
+   * @param timeoutMs -1 for none
+   * @param againInMs when it may find something although no key changes; -1 for never
+   */
+  record Blocked(Args again, long timeoutMs, long againInMs, List<Bell.Line> lines) {}
+
+  public static Answer of(byte[] reply) {
+    return new Answer(reply, null, null);
+  }
+
+  public static Answer of(Result result) {
+    return of(result.getReply().toByteArray());
+  }
+
+  public static Answer of(Blocked blocked) {
+    return new Answer(new byte[0], blocked, null);
+  }
+
+  @Override
+  public void publish() {
+    if (script != null) {
+      script.publish();
+    }
+  }
+
+  @Override
+  public @Nullable CommandError writeTo(ReplyWriter writer) {
+    if (script != null) {
+      script.report();
+      script.publish();
+    }
+    CommandError error = script == null ? Resp.errorOf(reply) : script.failure();
+    writer.encoded(reply);
+    return error;
+  }
+}

@@ -1,0 +1,109 @@
+package io.engramdb.node.transaction.commands;
+
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.cluster.RequestKeys.Use;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.KeyGroups;
+import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.StepRunner;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.coordinator.Attempt;
+import io.engramdb.node.transaction.v1.Bell;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Runs a command within an attempt, in the way that its row of the command table states. */
+public final class Crossings {
+  private final Host host;
+  private final Scratch scratch;
+  private final ScriptRunner scripts;
+
+  public Crossings(Host host, Scratch scratch, ScriptRunner scripts) {
+    this.host = host;
+    this.scratch = scratch;
+    this.scripts = scripts;
+  }
+
+  /** Runs the command after those that the attempt already has. */
+  CompletableFuture<Answer> inOrder(Attempt attempt, Invocation command) {
+    return attempt.inOrder(runsInSteps(command), () -> run(attempt, command));
+  }
+
+  static boolean runsInSteps(Invocation command) {
+    return command.spec().runsScript()
+        || (command.spec().crossing().way() != Crossing.Way.SPLIT
+            && crosses(command, command.keys()));
+  }
+
+  private static boolean crosses(Invocation command, List<Use> keys) {
+    return RequestKeys.spanSlots(keys) || command.spec().crossing().usesUnnamedKeys(command.args());
+  }
+
+  /** Runs the command at once. */
+  CompletableFuture<Answer> run(Attempt attempt, Invocation command) {
+    if (command.spec().runsScript()) {
+      return scripts.run(attempt, command, nested -> run(attempt, nested));
+    }
+    List<Use> keys = command.keys();
+    if (keys.isEmpty()) {
+      return CompletableFuture.completedFuture(withoutData(command));
+    }
+    if (!crosses(command, keys)) {
+      return attempt
+          .run(keys.getFirst().key(), command.step(Messages.wordsOf(command.args())))
+          .thenApply(Answer::of);
+    }
+    return switch (command.spec().crossing().way()) {
+      case GATHER -> new Gathering(host, scratch, attempt, command).run();
+      case SPLIT, SPLIT_AFTER_TRIAL ->
+          KeyGroups.of(command.spec(), command.args()).isComplete()
+              ? new Splitting(attempt, command).run()
+              : CompletableFuture.completedFuture(withoutData(command));
+      case STREAMS ->
+          StreamReads.isBalanced(command)
+              ? StreamReads.run(attempt, command)
+              : CompletableFuture.completedFuture(withoutData(command));
+      case FIRST_FOUND -> unlessMalformed(command, none -> Pops.run(attempt, command, none));
+      case LIST_MOVE -> unlessMalformed(command, none -> Moves.ofList(attempt, command, none));
+      case SET_MOVE -> Moves.ofSet(attempt, command);
+      case NONE -> throw CommandError.CROSS_SLOT;
+    };
+  }
+
+  private CompletableFuture<Answer> unlessMalformed(
+      Invocation command, Function<Answer, CompletableFuture<Answer>> way) {
+    Answer none = withoutData(command);
+    CommandError error = Resp.errorOf(none.reply());
+    // Any other error is about the missing keys.
+    return error != null && error.code().equals("ERR")
+        ? CompletableFuture.completedFuture(none)
+        : way.apply(none);
+  }
+
+  /** What the command answers, or waits for, if none of its keys exists. */
+  Answer withoutData(Invocation command) {
+    host.shard().beginTurn();
+    StepRunner.Setting setting = Gathering.settingOf(command, host.shard().nowMs());
+    Scratch.Output output = scratch.use(() -> scratch.run(command.spec(), command.args(), setting));
+    KeyWait wait = output.waitsFor();
+    if (wait == null) {
+      return Answer.of(output.reply());
+    }
+    List<Bell.Line> lines = new ArrayList<>();
+    for (int i = 0; i < wait.keyCount(); i++) {
+      DatabaseKey key =
+          new DatabaseKey(command.database(), command.args().bytes(wait.firstKey() + i));
+      lines.add(
+          Bell.Line.newBuilder().setKey(Messages.of(key)).setType(wait.type().name()).build());
+    }
+    long timeoutMs = Messages.waitOf(wait, setting.nowMs()).getTimeoutMs();
+    return Answer.of(new Answer.Blocked(command.args(), timeoutMs, -1, lines));
+  }
+}

@@ -1,0 +1,186 @@
+package io.engramdb.node.transaction.commands;
+
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ClusterDatabases;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.command.TransactionState;
+import io.engramdb.node.command.TransactionState.Queued;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.CommandExecutor;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.coordinator.Attempt;
+import io.engramdb.node.transaction.v1.Caller;
+import io.engramdb.node.transaction.v1.Result;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of a client's transaction. Those that use data run in the attempt. The others run on
+ * the coordinator once that has committed, so messages are published after the writes.
+ */
+final class QueuedCommands {
+  /** A command, and the refusal that replaces it if the client's permissions have changed. */
+  private record Item(Invocation command, @Nullable CommandError refusal) {
+    boolean usesData() {
+      return refusal == null && (command.spec().usesData() || command.spec().usesDatabase());
+    }
+  }
+
+  private final Host host;
+  private final Crossings crossings;
+  private final ClientState client;
+  private final Caller caller;
+  private final List<Item> items = new ArrayList<>();
+  private final Set<DatabaseKey> watched = new LinkedHashSet<>();
+
+  /** Takes the commands from the client, whose watches stay until {@link #write}. */
+  QueuedCommands(Host host, Crossings crossings, ClientState client) {
+    this.host = host;
+    this.crossings = crossings;
+    this.client = client;
+    caller = Invocation.callerOf(client);
+    TransactionState transaction = client.transaction;
+    Stream.concat(transaction.watched().stream(), transaction.watchedElsewhere.stream())
+        .forEach(key -> watched.add(new DatabaseKey(key.database(), key.key())));
+    List<Queued> queue = transaction.queue();
+    transaction.close();
+    int selected = client.database;
+    for (Queued queued : queue) {
+      CommandSpec spec = queued.spec();
+      CommandError refusal = host.shard().executor().refuseQueued(spec, queued.args(), client);
+      items.add(
+          new Item(
+              new Invocation(spec, queued.args(), client.database, caller, client, false),
+              refusal));
+      if (refusal == null) {
+        client.database = ClusterDatabases.selectedAfter(spec, queued.args(), client.database);
+      }
+    }
+    client.database = selected;
+  }
+
+  /** Whether a command could not be atomic with the others, or would change how they reply. */
+  boolean hasUnsupported() {
+    for (Item item : items) {
+      CommandSpec spec = item.command().spec();
+      boolean changesConnection = spec.routing().policy().changesConnection() && !spec.isSelect();
+      boolean usesData = item.usesData() || spec.crossing().usesUnnamedKeys(item.command().args());
+      if (spec.isLogged() || changesConnection || (spec.keys().isEmpty() && usesData)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Stream<Invocation> dataCommands() {
+    return items.stream().filter(Item::usesData).map(Item::command);
+  }
+
+  boolean onlyReads() {
+    return dataCommands().allMatch(Invocation::onlyReads);
+  }
+
+  boolean runsInSteps() {
+    return !watched.isEmpty() || dataCommands().anyMatch(Crossings::runsInSteps);
+  }
+
+  int scriptCount() {
+    return (int) dataCommands().filter(command -> command.spec().runsScript()).count();
+  }
+
+  Set<DatabaseKey> keys() {
+    Set<DatabaseKey> keys = new LinkedHashSet<>(watched);
+    dataCommands().forEach(command -> command.keys().forEach(use -> keys.add(use.key())));
+    return keys;
+  }
+
+  long sizeBytes() {
+    long commandBytes =
+        items.stream().mapToLong(item -> TransactionState.heapBytesOf(item.command().args())).sum();
+    return commandBytes
+        + watched.stream().mapToLong(key -> SpanningPort.watchBytes(key.name().length())).sum();
+  }
+
+  /** Returns the replies of the commands that use data, or nothing if a watch is broken. */
+  CompletableFuture<Optional<List<Answer>>> run(Attempt attempt) {
+    CompletableFuture<Boolean> broken = attempt.inOrder(true, () -> checkWatches(attempt));
+    List<CompletableFuture<Answer>> answers = new ArrayList<>();
+    for (Invocation command : dataCommands().toList()) {
+      answers.add(
+          attempt.inOrder(
+              Crossings.runsInSteps(command),
+              () ->
+                  broken.join()
+                      ? CompletableFuture.completedFuture(Answer.of(new byte[0]))
+                      : crossings.run(attempt, command)));
+    }
+    return Attempt.all(answers)
+        .thenCombine(broken, (all, isBroken) -> isBroken ? Optional.empty() : Optional.of(all));
+  }
+
+  private CompletableFuture<Boolean> checkWatches(Attempt attempt) {
+    return attempt
+        .lock(watched, caller)
+        .thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
+  }
+
+  /** The end of EXEC, for a result of {@link #run}. */
+  ClientRequest.Output outputOf(Optional<List<Answer>> answers) {
+    return new ClientRequest.Output() {
+      @Override
+      public @Nullable CommandError writeTo(ReplyWriter reply) {
+        answers.ifPresentOrElse(all -> write(all, reply), reply::nilArray);
+        return null;
+      }
+
+      @Override
+      public void publish() {
+        answers.ifPresent(QueuedCommands.this::publish);
+      }
+    };
+  }
+
+  private void publish(List<Answer> answers) {
+    Iterator<Answer> next = answers.iterator();
+    for (Item item : items) {
+      CommandSpec spec = item.command().spec();
+      Args args = item.command().args();
+      if (item.usesData()) {
+        next.next().publish();
+      } else if (item.refusal() == null && spec.has(CommandFlag.PUBLISHES)) {
+        host.hub().publish(!spec.keys().isEmpty(), args.bytes(1), args.copy(2));
+      }
+    }
+  }
+
+  /** Writes the reply of EXEC, and runs the remaining commands in their places. */
+  private void write(List<Answer> answers, ReplyWriter reply) {
+    CommandExecutor executor = host.shard().executor();
+    Iterator<Answer> next = answers.iterator();
+    reply.array(items.size());
+    for (Item item : items) {
+      Invocation command = item.command();
+      CommandError refusal = item.refusal();
+      if (refusal != null) {
+        reply.error(refusal);
+      } else if (item.usesData()) {
+        CommandError error = next.next().writeTo(reply);
+        executor.ranAcrossShards(command.spec(), command.args(), client, 0, error);
+      } else {
+        executor.runWithoutData(command.spec(), command.args(), client, reply);
+      }
+    }
+  }
+}

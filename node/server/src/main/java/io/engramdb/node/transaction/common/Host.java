@@ -1,0 +1,81 @@
+package io.engramdb.node.transaction.common;
+
+import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.engine.KeyspaceStats;
+import io.engramdb.node.pubsub.MessageHub;
+import io.engramdb.node.script.ScriptHost;
+import io.engramdb.node.session.ReplyWriters;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.node.shard.ShardState;
+import io.engramdb.node.shard.Workers;
+import io.engramdb.node.transaction.records.TransactionRecords;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What transactions use of their node.
+ *
+ * @param clients finds the session of a client by its id
+ * @param timeoutMs how long a request may remain undecided
+ */
+public record Host(
+    Shard shard,
+    ShardScheduler scheduler,
+    Shards shards,
+    MessageHub hub,
+    LongFunction<@Nullable ConnectedClient> clients,
+    ReplyWriters writers,
+    ScriptHost scripts,
+    Workers workers,
+    LongSupplier timeoutMs) {
+  /** The limit of the values that a transaction gathers, and of its effects on one shard. */
+  public int limitBytes() {
+    return shard.memory().budget().queueLimitBytes(SpanningPort.MAX_BYTES);
+  }
+
+  /** The version may rise, or a region begin, on each shard at another time. */
+  public boolean isAvailable() {
+    return shard.keyspaces().features().current().supportsTransactions()
+        && !shard.recordsOperations()
+        && !shard.admission().isIncomplete()
+        && shards.mayCall();
+  }
+
+  public boolean isLeading() {
+    return shard.state() == ShardState.LEADING;
+  }
+
+  /** Monotonic milliseconds. */
+  public long clockMs() {
+    return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime());
+  }
+
+  public TransactionRecords records() {
+    return TransactionRecords.of(shard.keyspaces());
+  }
+
+  /** Does work whose look-ups are no client's, and count neither as hits nor as misses. */
+  public <T> T uncounted(Supplier<T> work) {
+    KeyspaceStats stats = shard.keyspaces().stats();
+    long hits = stats.hits;
+    long misses = stats.misses;
+    try {
+      return work.get();
+    } finally {
+      stats.hits = hits;
+      stats.misses = misses;
+    }
+  }
+
+  /** Runs the task when the future completes, in a task of its own, whose failure is fatal. */
+  public <T> void after(CompletableFuture<T> future, Consumer<T> task) {
+    var _ = future.thenAccept(result -> scheduler.execute(() -> task.accept(result)));
+  }
+}

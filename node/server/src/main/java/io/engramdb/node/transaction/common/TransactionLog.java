@@ -1,0 +1,123 @@
+package io.engramdb.node.transaction.common;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.engine.StateChange;
+import io.engramdb.node.shard.CommitWaiter;
+import io.engramdb.node.shard.DecidedEffects;
+import io.engramdb.node.shard.Provenance;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.transaction.records.JoinedSlots;
+import io.engramdb.node.transaction.records.TransactionRecords;
+import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Change;
+import io.engramdb.node.transaction.v1.Event;
+import io.engramdb.node.transaction.v1.Writes;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the records of transactions on a primary, and reports their commits. */
+public final class TransactionLog {
+  /** Instead of an index: this node cannot tell whether the record has committed. */
+  public static final long UNKNOWN = -1;
+
+  private final Host host;
+  private final Shard shard;
+  private final TransactionRecords records;
+  private final DecidedEffects effects;
+  private final Set<Awaited> awaited = new LinkedHashSet<>();
+
+  public TransactionLog(Host host) {
+    this.host = host;
+    shard = host.shard();
+    records = host.records();
+    effects = new DecidedEffects(shard);
+  }
+
+  /** Only while LEADING. */
+  public void write(Change.Builder change) {
+    effects.apply(changeOf(change), List.of(), Provenance.METADATA);
+  }
+
+  /**
+   * Logs a change, if any, and applies a transaction's writes in the same record. Only while
+   * LEADING.
+   *
+   * @return false if the shard must rebuild its memory instead, and nothing is logged
+   */
+  public boolean commit(Change.@Nullable Builder change, AttemptId id, Writes writes) {
+    if (change == null) {
+      JoinedSlots.log(shard);
+    }
+    StateChange stateChange = change == null ? null : changeOf(change);
+    var commands = writes.getEffectsList().stream().map(Messages::effectOf).toList();
+    Provenance provenance = Provenance.transaction(Messages.nameOf(id));
+    Supplier<Boolean> apply =
+        () -> host.uncounted(() -> effects.apply(stateChange, commands, provenance));
+    if (!(writes.getHasEvents() ? host.hub().withoutEvents(apply) : apply.get())) {
+      return false;
+    }
+    publish(writes.getEventsList());
+    shard.serveBlocked();
+    return true;
+  }
+
+  /** Publishes a transaction's keyspace events, and ends the run. */
+  public void publish(List<Event> events) {
+    for (Event event : events) {
+      host.hub()
+          .publishEvent(
+              Bytes.wrap(event.getChannel().toByteArray()), event.getPayload().toByteArray());
+    }
+    shard.runEnded();
+  }
+
+  private StateChange changeOf(Change.Builder change) {
+    return StateChange.of(records, change.build().toByteArray());
+  }
+
+  /** Completes with an index when what was just logged has committed, or with {@link #UNKNOWN}. */
+  public CompletableFuture<Long> committed() {
+    Awaited record = new Awaited();
+    awaited.add(record);
+    shard.pipeline().await(shard.position().sequence(), record);
+    return record.index;
+  }
+
+  /** As {@link #committed} for everything in memory, and proves that this node still leads. */
+  public CompletableFuture<Long> confirmed() {
+    return shard.reads().confirm().thenApply(yes -> yes ? committedIndex() : UNKNOWN);
+  }
+
+  private long committedIndex() {
+    return shard.pipeline().committedSequence() > 0
+        ? shard.committedBatchIndex()
+        : host.shards().appliedIndex();
+  }
+
+  public void leadershipLost() {
+    List.copyOf(awaited).forEach(Awaited::leadershipLost);
+  }
+
+  private final class Awaited implements CommitWaiter {
+    private final CompletableFuture<Long> index = new CompletableFuture<>();
+
+    @Override
+    public void recordCommitted() {
+      end(committedIndex());
+    }
+
+    @Override
+    public void leadershipLost() {
+      end(UNKNOWN);
+    }
+
+    private void end(long result) {
+      awaited.remove(this);
+      host.scheduler().execute(() -> index.complete(result));
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.engramdb.node.transaction.coordinator;
+
+import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.transaction.common.Calls;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.v1.Age;
+import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Caller;
+import io.engramdb.node.transaction.v1.Result;
+import io.engramdb.node.transaction.v1.Step;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One try to run some requests as a transaction: its order of commands, and its participants. */
+public final class Attempt {
+  final AttemptId id;
+  public final Age age;
+
+  /** Whether it takes locks. Otherwise it only reads, and fails if a key changes meanwhile. */
+  public final boolean locks;
+
+  final Calls calls;
+
+  /** Completes when the attempt has committed everywhere, or with the reason why it has not. */
+  public final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
+
+  /** All its commands have run. */
+  boolean voting;
+
+  /** From here on it may commit, so only the protocol ends it. */
+  boolean irrevocable;
+
+  /** The participant whose silence has ended it. */
+  @Nullable Channel unanswered;
+
+  /** The script that runs on a worker now. */
+  public @Nullable RunningScript script;
+
+  /** How many steps of its scripts have changed something. */
+  public long scriptWrites;
+
+  /** The keys that its scripts have declared so far. */
+  public final Set<DatabaseKey> scriptKeys = new HashSet<>();
+
+  private final Host host;
+  private final Map<String, SlotSet> owners;
+  private final Map<String, Channel> channels = new TreeMap<>();
+  private final ArrayDeque<Runnable> commands = new ArrayDeque<>();
+  private boolean exclusive;
+  private long heldBytes;
+
+  Attempt(Host host, Calls calls, AttemptId id, Age age, boolean locks) {
+    this.host = host;
+    this.calls = calls;
+    this.id = id;
+    this.age = age;
+    this.locks = locks;
+    owners = host.shards().owners();
+  }
+
+  Collection<Channel> channels() {
+    return channels.values();
+  }
+
+  /** The heap of the replies that it has collected. */
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  public boolean isOver() {
+    return outcome.isDone();
+  }
+
+  /** The shard of a slot. Throws {@link Interruption#RETRY} while the slot changes hands. */
+  public String ownerOf(int slot) {
+    String owner = ownerOf(host, owners, slot);
+    if (owner == null) {
+      throw Interruption.RETRY;
+    }
+    return owner;
+  }
+
+  public static @Nullable String ownerOf(Host host, Map<String, SlotSet> owners, int slot) {
+    if (host.shards().serves(slot)) {
+      return host.shards().ownId();
+    }
+    for (Map.Entry<String, SlotSet> each : owners.entrySet()) {
+      if (each.getValue().contains(slot) && !each.getKey().equals(host.shards().ownId())) {
+        return each.getKey();
+      }
+    }
+    return null;
+  }
+
+  /** Runs a step on the draft of a key's shard, after the earlier steps there. */
+  public CompletableFuture<Result> run(DatabaseKey key, Step.Builder step) {
+    return run(ownerOf(RequestKeys.slotOf(key)), step, false);
+  }
+
+  /** As above; the changes of a trial are discarded. */
+  public CompletableFuture<Result> run(String shard, Step.Builder step, boolean trial) {
+    if (isOver()) {
+      throw Interruption.RETRY;
+    }
+    Channel channel = channels.computeIfAbsent(shard, _ -> new Channel(host, this, shard));
+    return channel.add(step.build(), trial);
+  }
+
+  /** Locks keys. The results tell whether the caller's watches of them are broken. */
+  public CompletableFuture<List<Result>> lock(Collection<DatabaseKey> keys, Caller caller) {
+    Map<String, Step.Builder> steps = new TreeMap<>();
+    for (DatabaseKey key : keys) {
+      steps
+          .computeIfAbsent(
+              ownerOf(RequestKeys.slotOf(key)), _ -> Step.newBuilder().setCaller(caller))
+          .addWatched(Messages.of(key));
+    }
+    List<CompletableFuture<Result>> results = new ArrayList<>();
+    steps.forEach((shard, step) -> results.add(run(shard, step, false)));
+    return all(results);
+  }
+
+  /** As {@link #run}, for a step whose failure would leave half a command. */
+  public CompletableFuture<Result> require(DatabaseKey key, Step.Builder step) {
+    return run(key, step).thenApply(Attempt::requireSuccess);
+  }
+
+  public static Result requireSuccess(Result result) {
+    if (!result.getReply().isEmpty() && result.getReply().byteAt(0) == '-') {
+      throw Objects.requireNonNull(Resp.errorOf(result.getReply().toByteArray()));
+    }
+    return result;
+  }
+
+  public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
+  }
+
+  /**
+   * Starts a command after those that were added before it. If it fails, so does the attempt.
+   *
+   * @param inSteps whether it adds steps after it has started, so that later commands must wait
+   */
+  public <T> CompletableFuture<T> inOrder(boolean inSteps, Supplier<CompletableFuture<T>> command) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    commands.add(
+        () -> {
+          CompletableFuture<T> started =
+              CompletableFuture.completedFuture(command).thenCompose(Supplier::get);
+          boolean waits = inSteps && !started.isDone();
+          exclusive = waits;
+          var _ = started.whenComplete((value, failure) -> ended(result, value, failure, waits));
+        });
+    if (commands.size() == 1 && !exclusive) {
+      startCommands();
+    }
+    return result;
+  }
+
+  private <T> void ended(
+      CompletableFuture<T> result, T value, @Nullable Throwable failure, boolean waited) {
+    if (failure != null) {
+      fail(Failures.unwrap(failure));
+      return;
+    }
+    result.complete(value);
+    if (waited) {
+      exclusive = false;
+      startCommands();
+    }
+  }
+
+  private void startCommands() {
+    while (!exclusive && !commands.isEmpty() && !isOver()) {
+      commands.removeFirst().run();
+    }
+  }
+
+  public void hold(long bytes) {
+    heldBytes += bytes;
+    if (heldBytes > host.limitBytes()) {
+      fail(SpanningPort.TOO_LARGE);
+    }
+  }
+
+  /** Aborts the attempt, unless it is too late for that. */
+  public void fail(Throwable reason) {
+    if (!irrevocable && outcome.completeExceptionally(reason)) {
+      channels.values().forEach(channel -> channel.fail(reason));
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.engramdb.node.transaction.coordinator;
+
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.shard.KeyLocks;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Timeouts;
+import io.engramdb.node.transaction.v1.Execute;
+import io.engramdb.node.transaction.v1.Reply;
+import io.engramdb.node.transaction.v1.Request;
+import io.engramdb.node.transaction.v1.Request.Kind;
+import io.engramdb.node.transaction.v1.Result;
+import io.engramdb.node.transaction.v1.Step;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** An attempt's steps for one participant. They run in order, and travel together if they can. */
+final class Channel {
+  private static final long CALL_TIMEOUT_MS = 3 * Timeouts.CALL_WAIT_MS;
+  private static final long KEEP_MS = 500;
+
+  private record Pending(Step step, boolean trial, CompletableFuture<Result> result) {}
+
+  final String shard;
+  long ticket;
+  boolean wrote;
+
+  private final Host host;
+  private final Attempt attempt;
+  private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private long sequence;
+  private boolean busy;
+  private long sentMs;
+
+  Channel(Host host, Attempt attempt, String shard) {
+    this.host = host;
+    this.attempt = attempt;
+    this.shard = shard;
+  }
+
+  CompletableFuture<Result> add(Step step, boolean trial) {
+    Pending pending = new Pending(step, trial, new CompletableFuture<>());
+    queue.add(pending);
+    sendSoon();
+    return pending.result();
+  }
+
+  private void sendSoon() {
+    if (!busy && !queue.isEmpty()) {
+      busy = true;
+      host.scheduler().execute(() -> send(nextSteps(), host.clockMs()));
+    }
+  }
+
+  private List<Pending> nextSteps() {
+    return queue.stream().takeWhile(each -> each.trial() == queue.getFirst().trial()).toList();
+  }
+
+  private void send(List<Pending> steps, long sinceMs) {
+    if (attempt.isOver()) {
+      return;
+    }
+    Execute.Builder execute =
+        Execute.newBuilder()
+            .setSequence(++sequence)
+            .setAge(attempt.age)
+            .setLocks(attempt.locks)
+            .setTrial(steps.getFirst().trial());
+    steps.forEach(each -> execute.addSteps(each.step()));
+    Request request = request(Kind.EXECUTE).setExecute(execute).build();
+    if (request.getSerializedSize() > 2L * host.limitBytes()) {
+      attempt.fail(SpanningPort.TOO_LARGE);
+      return;
+    }
+    sentMs = host.clockMs();
+    host.after(
+        attempt.calls.call(shard, request, CALL_TIMEOUT_MS),
+        reply -> received(steps, sinceMs, reply));
+  }
+
+  Request.Builder request(Kind kind) {
+    return Messages.request(kind, attempt.id).setTicket(ticket);
+  }
+
+  private void received(List<Pending> steps, long sinceMs, Reply reply) {
+    if (attempt.isOver()) {
+      return;
+    }
+    ticket = reply.getTicket();
+    switch (reply.getStatus()) {
+      case OK -> complete(steps, reply);
+      case WAITING -> {
+        if (host.clockMs() - sinceMs < Timeouts.LOCK_WAIT_MS) {
+          send(steps, sinceMs);
+        } else {
+          attempt.fail(KeyLocks.LOCKED);
+        }
+      }
+      case REFUSED -> attempt.fail(new CommandError(reply.getErrorCode(), reply.getErrorMessage()));
+      case UNKNOWN -> {
+        attempt.unanswered = this;
+        attempt.fail(Interruption.RETRY);
+      }
+      default -> attempt.fail(Interruption.RETRY);
+    }
+  }
+
+  private void complete(List<Pending> steps, Reply reply) {
+    wrote = reply.getWrote();
+    busy = false;
+    steps.forEach(_ -> queue.removeFirst());
+    for (int i = 0; i < steps.size(); i++) {
+      attempt.hold(reply.getResults(i).getReply().size());
+      if (reply.getResults(i).getWrote() && steps.get(i).step().getCaller().getInScript()) {
+        attempt.scriptWrites++;
+      }
+    }
+    for (int i = 0; i < steps.size() && !attempt.isOver(); i++) {
+      steps.get(i).result().complete(reply.getResults(i));
+    }
+    sendSoon();
+  }
+
+  /** Keeps the draft from timing out while the attempt is busy elsewhere. */
+  void keepAlive() {
+    if (!busy && ticket != 0 && host.clockMs() - sentMs >= KEEP_MS) {
+      sentMs = host.clockMs();
+      RunningScript script = attempt.script;
+      host.after(
+          attempt.calls.call(shard, request(Kind.KEEP).build(), CALL_TIMEOUT_MS),
+          reply -> {
+            // Otherwise the next call notices the loss, or a prepare has taken the draft.
+            if (reply.getStatus() == Reply.Status.LOST
+                && script != null
+                && script.equals(attempt.script)) {
+              attempt.fail(Interruption.RETRY);
+            }
+          });
+    }
+  }
+
+  /** Whether the shard answers, whatever has become of the draft. */
+  CompletableFuture<Boolean> probe() {
+    return attempt
+        .calls
+        .call(shard, request(Kind.KEEP).build(), Timeouts.CALL_WAIT_MS)
+        .thenApply(reply -> reply.getStatus() != Reply.Status.UNKNOWN);
+  }
+
+  void fail(Throwable reason) {
+    List.copyOf(queue).forEach(pending -> pending.result().completeExceptionally(reason));
+  }
+}

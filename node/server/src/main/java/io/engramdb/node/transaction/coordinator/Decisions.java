@@ -1,0 +1,322 @@
+package io.engramdb.node.transaction.coordinator;
+
+import io.engramdb.node.transaction.common.Calls;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.LocalDraft;
+import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionLog;
+import io.engramdb.node.transaction.records.TransactionRecords;
+import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Change;
+import io.engramdb.node.transaction.v1.Decision;
+import io.engramdb.node.transaction.v1.Reply;
+import io.engramdb.node.transaction.v1.Reply.Status;
+import io.engramdb.node.transaction.v1.Request;
+import io.engramdb.node.transaction.v1.Request.Kind;
+import io.engramdb.node.transaction.v1.Writes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The coordinator's side of two-phase commit. Its own shard needs no prepare: the record of the
+ * decision also holds that shard's effects.
+ */
+public final class Decisions {
+  private static final long CALL_TIMEOUT_MS = 3_000;
+  private static final long REPEAT_MS = 20;
+  private static final long MAX_REPEAT_MS = 200;
+  private static final int MAX_FINISHED = 512;
+
+  /** The removal of decisions is a commit of its own, so many share one. */
+  private static final long FORGET_AFTER_MS = 500;
+
+  private final Host host;
+  private final Calls calls;
+  private final LocalDraft local;
+  private final TransactionLog log;
+  private final TransactionRecords records;
+
+  /** The attempts that may still be decided, and the decisions that are being delivered. */
+  private final Set<AttemptId> running = new HashSet<>();
+
+  /** The decisions that all participants have applied, and the indexes at which they have. */
+  private final List<AttemptId> finished = new ArrayList<>();
+
+  private final Map<String, Long> appliedAt = new TreeMap<>();
+  private long forgetAtMs;
+
+  /** The participants that have yet to confirm each decision that is being delivered. */
+  private final Map<AttemptId, Set<String>> unconfirmed = new HashMap<>();
+
+  public Decisions(Host host, Calls calls, LocalDraft local, TransactionLog log) {
+    this.host = host;
+    this.calls = calls;
+    this.local = local;
+    this.log = log;
+    records = host.records();
+  }
+
+  void begin(Attempt attempt) {
+    running.add(attempt.id);
+  }
+
+  /** Tells the participants of a failed attempt. One that misses this asks, or times out. */
+  void abort(Attempt attempt) {
+    running.remove(attempt.id);
+    for (Channel channel : attempt.channels()) {
+      var _ = call(channel, channel.request(Kind.ABORT));
+    }
+  }
+
+  private CompletableFuture<Reply> call(Channel channel, Request.Builder request) {
+    return calls.call(channel.shard, request.build(), CALL_TIMEOUT_MS);
+  }
+
+  /**
+   * Ends an attempt whose commands have all run.
+   *
+   * @param delegates whether a single other shard may commit alone. That saves two commits, but its
+   *     failure leaves the outcome unknown
+   * @param decided runs when the attempt no longer needs locks on this shard
+   */
+  void commit(Attempt attempt, boolean delegates, Runnable decided) {
+    List<Channel> all = List.copyOf(attempt.channels());
+    List<Channel> others = all.stream().filter(channel -> !isOwn(channel)).toList();
+    if (all.stream().noneMatch(channel -> channel.wrote)) {
+      afterAll(attempt, all, Kind.CONFIRM, _ -> end(attempt, null));
+    } else if (delegates && all.size() == 1 && others.size() == 1) {
+      attempt.irrevocable = true;
+      Channel only = others.getFirst();
+      host.after(call(only, only.request(Kind.COMMIT_ALONE)), reply -> endAlone(attempt, reply));
+    } else {
+      local.seal(attempt.id);
+      afterAll(attempt, others, Kind.PREPARE, votes -> decide(attempt, others, votes, decided));
+    }
+  }
+
+  private boolean isOwn(Channel channel) {
+    return channel.shard.equals(host.shards().ownId());
+  }
+
+  /** Continues if all these participants agree. */
+  private void afterAll(
+      Attempt attempt, List<Channel> channels, Kind kind, Consumer<List<Reply>> next) {
+    boolean shared = channels.size() > 1;
+    List<CompletableFuture<Reply>> replies =
+        channels.stream().map(each -> call(each, each.request(kind).setShared(shared))).toList();
+    for (CompletableFuture<Reply> each : replies) {
+      var _ =
+          each.thenAccept(
+              reply -> {
+                if (reply.getStatus() != Status.OK) {
+                  attempt.fail(Interruption.RETRY);
+                }
+              });
+    }
+    host.after(
+        Attempt.all(replies),
+        all -> {
+          if (!attempt.isOver() && all.stream().allMatch(each -> each.getStatus() == Status.OK)) {
+            next.accept(all);
+          }
+        });
+  }
+
+  private void endAlone(Attempt attempt, Reply reply) {
+    switch (reply.getStatus()) {
+      case OK -> end(attempt, null);
+      case LOST -> end(attempt, Interruption.RETRY);
+      default -> end(attempt, Interruption.UNKNOWN);
+    }
+  }
+
+  private void end(Attempt attempt, @Nullable Interruption failure) {
+    running.remove(attempt.id);
+    if (failure == null) {
+      attempt.outcome.complete(null);
+    } else {
+      attempt.outcome.completeExceptionally(failure);
+    }
+  }
+
+  /** A shard without slots may be removed, and must then have no decision. */
+  boolean mayDecide() {
+    return host.isLeading()
+        && host.isAvailable()
+        && !host.shard().keyspaces().ownedSlots().isEmpty();
+  }
+
+  private void decide(Attempt attempt, List<Channel> others, List<Reply> votes, Runnable decided) {
+    Writes own = ownWrites(attempt);
+    Change.Builder change = others.isEmpty() ? null : decisionOf(attempt.id, others, votes);
+    if (own == null
+        || !mayDecide()
+        || host.shard().epoch() != attempt.id.getEpoch()
+        || !log.commit(change, attempt.id, own)) {
+      attempt.fail(Interruption.RETRY);
+      return;
+    }
+    attempt.irrevocable = true;
+    List<String> participants = others.stream().map(channel -> channel.shard).toList();
+    host.after(
+        log.committed().thenCompose(index -> deliver(attempt.id, participants, index)),
+        delivered -> {
+          if (delivered) {
+            attempt.outcome.complete(null);
+          } else {
+            attempt.outcome.completeExceptionally(Interruption.UNKNOWN);
+          }
+        });
+    decided.run();
+  }
+
+  /** Releases this shard's draft. Null if that is lost. */
+  private @Nullable Writes ownWrites(Attempt attempt) {
+    for (Channel channel : attempt.channels()) {
+      if (isOwn(channel)) {
+        return local.takeWrites(attempt.id, channel.ticket);
+      }
+    }
+    return Writes.getDefaultInstance();
+  }
+
+  private Change.Builder decisionOf(AttemptId id, List<Channel> others, List<Reply> votes) {
+    Change.Builder change = Change.newBuilder();
+    Decision.Builder decision = Decision.newBuilder().setId(id).setTimeMs(host.shard().nowMs());
+    for (int i = 0; i < others.size(); i++) {
+      decision.addParticipants(others.get(i).shard);
+      change.addDependencies(
+          TransactionRecords.dependency(others.get(i).shard, votes.get(i).getIndex()));
+    }
+    return change.setDecision(decision);
+  }
+
+  /** Has every participant apply a decision, if it has an index. Returns whether all have. */
+  private CompletableFuture<Boolean> deliver(AttemptId id, List<String> participants, long index) {
+    if (index == TransactionLog.UNKNOWN || participants.isEmpty()) {
+      running.remove(id);
+      return CompletableFuture.completedFuture(index != TransactionLog.UNKNOWN);
+    }
+    Request request = Messages.request(Kind.COMMIT, id).setIndex(index).build();
+    long untilMs = host.clockMs() + host.timeoutMs().getAsLong();
+    List<CompletableFuture<Boolean>> confirmations = new ArrayList<>();
+    Set<String> open = new TreeSet<>(participants);
+    unconfirmed.put(id, open);
+    for (String shard : participants) {
+      CompletableFuture<Boolean> done = new CompletableFuture<>();
+      confirmations.add(done.whenComplete((_, _) -> open.remove(shard)));
+      insist(shard, request, untilMs, REPEAT_MS, done);
+    }
+    return Attempt.all(confirmations).thenApply(all -> finish(id, !all.contains(false)));
+  }
+
+  /** A former primary goes on for a while, so that a planned failover disconnects no client. */
+  private void insist(
+      String shard, Request request, long untilMs, long pauseMs, CompletableFuture<Boolean> done) {
+    host.after(
+        calls.call(shard, request, CALL_TIMEOUT_MS),
+        reply -> {
+          if (reply.getStatus() == Status.OK) {
+            appliedAt.merge(shard, reply.getIndex(), Math::max);
+            done.complete(true);
+          } else if (host.shards().isRemoved(shard)) {
+            appliedAt.put(shard, TransactionRecords.WHOLE_LOG);
+            done.complete(true);
+          } else if (isSettled(request.getId(), shard)
+              || (!host.shard().state().leads() && host.clockMs() > untilMs)) {
+            done.complete(false);
+          } else {
+            long nextPauseMs = Math.min(2 * pauseMs, MAX_REPEAT_MS);
+            host.scheduler()
+                .schedule(() -> insist(shard, request, untilMs, nextPauseMs, done), pauseMs);
+          }
+        });
+  }
+
+  /** Whether a settlement has taken the shard out of the decision. */
+  private boolean isSettled(AttemptId id, String shard) {
+    Decision decision = records.decisions().getOrDefault(id, Decision.getDefaultInstance());
+    return host.isLeading() && !decision.getParticipantsList().contains(shard);
+  }
+
+  /** The participants that have not confirmed a decision, as far as this node knows. */
+  public Collection<String> awaitedBy(Decision decision) {
+    Set<String> open = unconfirmed.get(decision.getId());
+    return open == null ? decision.getParticipantsList() : open;
+  }
+
+  private boolean finish(AttemptId id, boolean delivered) {
+    unconfirmed.remove(id);
+    if (!delivered) {
+      running.remove(id);
+      return false;
+    }
+    if (finished.isEmpty()) {
+      forgetAtMs = host.clockMs() + FORGET_AFTER_MS;
+    }
+    finished.add(id);
+    if (finished.size() >= MAX_FINISHED) {
+      host.scheduler().execute(this::forgetFinished);
+    }
+    return true;
+  }
+
+  private void forgetFinished() {
+    if (finished.isEmpty()) {
+      return;
+    }
+    if (host.isLeading()) {
+      Change.Builder change = Change.newBuilder().addAllForgotten(finished);
+      appliedAt.forEach(
+          (shard, at) -> change.addDependencies(TransactionRecords.dependency(shard, at)));
+      log.write(change);
+    }
+    finished.forEach(running::remove);
+    finished.clear();
+  }
+
+  /** Answers a participant: OK if the attempt has committed, and LOST if it never will. */
+  public CompletableFuture<Reply> outcomeOf(AttemptId id) {
+    if (records.decisions().containsKey(id)) {
+      return log.confirmed().thenApply(Messages::confirmation);
+    }
+    boolean unknown =
+        !host.isLeading() || running.contains(id) || id.getEpoch() > host.shard().epoch();
+    return CompletableFuture.completedFuture(
+        Messages.reply(unknown ? Status.UNKNOWN : Status.LOST));
+  }
+
+  /** Answers a participant that has receipts. A deposed primary might lack a decision. */
+  public CompletableFuture<Reply> list() {
+    List<AttemptId> open = List.copyOf(records.decisions().keySet());
+    return log.confirmed()
+        .thenApply(at -> Messages.confirmation(at).toBuilder().addAllDecisions(open).build());
+  }
+
+  boolean isIdle() {
+    return running.isEmpty();
+  }
+
+  /** Removes finished decisions, and takes over those of earlier primaries. */
+  void tick() {
+    if (host.clockMs() >= forgetAtMs) {
+      forgetFinished();
+    }
+    for (Decision decision : List.copyOf(records.decisions().values())) {
+      AttemptId id = decision.getId();
+      if (host.isLeading() && running.add(id)) {
+        var _ = log.confirmed().thenCompose(at -> deliver(id, decision.getParticipantsList(), at));
+      }
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.engramdb.node.transaction.coordinator;
+
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.KeyLocks;
+import io.engramdb.node.transaction.common.Host;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Jobs that run as one transaction, in their order, and share its commits. It makes attempts until
+ * one commits or its jobs fail.
+ */
+final class Group {
+  private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+  private static final int READS_WITHOUT_LOCKS = 2;
+  private static final long MAX_PAUSE_MS = 50;
+
+  /** A slower group may wait for something that concerns only one of its jobs. */
+  private static final long DISBAND_AFTER_MS = 500;
+
+  @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
+  private static final CommandError TIMED_OUT =
+      new CommandError("CLUSTERDOWN", "A shard of the transaction is not available");
+
+  /** Like any error, it makes the members of a group retry alone. */
+  @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
+  private static final CommandError SLOW_SCRIPT = CommandError.err("a script delays its group");
+
+  final List<Job<?>> jobs;
+
+  /** The jobs that wait for a key of this group, and will form the next one. */
+  final List<Job<?>> followers = new ArrayList<>();
+
+  final List<DatabaseKey> claims = new ArrayList<>();
+
+  private final Host host;
+  private final Coordinator coordinator;
+  private @Nullable Attempt attempt;
+  private List<Runnable> deliveries = List.of();
+  private int failures;
+  private long patientSinceMs;
+
+  /** The participant that must answer before the next attempt takes any lock. */
+  private @Nullable Channel absent;
+
+  private long tickedMs;
+
+  Group(Host host, Coordinator coordinator, List<Job<?>> jobs) {
+    this.host = host;
+    patientSinceMs = host.clockMs();
+    this.coordinator = coordinator;
+    this.jobs = new ArrayList<>(jobs);
+  }
+
+  long heldBytes() {
+    return attempt == null ? 0 : attempt.heldBytes();
+  }
+
+  void start() {
+    if (failures > 0 && isPaused()) {
+      Stream.concat(jobs.stream(), followers.stream()).forEach(coordinator::renewDeadline);
+      renewPatience();
+      host.scheduler().schedule(this::start, MAX_PAUSE_MS);
+      return;
+    }
+    jobs.stream()
+        .filter(this::isOverdue)
+        .forEach(job -> job.result.completeExceptionally(TIMED_OUT));
+    jobs.removeIf(job -> job.result.isDone());
+    if (jobs.isEmpty()) {
+      coordinator.ended(this);
+    } else if (isSlow() && jobs.size() > 1) {
+      disband();
+    } else if (coordinator.decisions.mayDecide()) {
+      runOrProbe();
+    } else if (host.shard().state().leads() && !host.isLeading()) {
+      host.scheduler().schedule(this::start, MAX_PAUSE_MS);
+    } else {
+      fail(Interruption.NOT_RUN);
+    }
+  }
+
+  private boolean isSlow() {
+    return host.clockMs() - patientSinceMs > DISBAND_AFTER_MS;
+  }
+
+  /**
+   * What the group waits for concerns all its jobs. Alone, they would take the key in turns, and so
+   * delay the next group until that disbands too.
+   */
+  void renewPatience() {
+    patientSinceMs = host.clockMs();
+  }
+
+  private void disband() {
+    coordinator.ended(this);
+    jobs.forEach(coordinator::startAlone);
+  }
+
+  /** As on one server, a write waits for the end of CLIENT PAUSE without a time limit. */
+  private boolean isPaused() {
+    return host.shard().limits().dataStill
+        && host.isLeading()
+        && jobs.getFirst().mode != Job.Mode.READ;
+  }
+
+  private boolean isOverdue(Job<?> job) {
+    return host.clockMs() > job.deadlineMs;
+  }
+
+  private void runOrProbe() {
+    Channel awaited = absent;
+    if (awaited == null || slotsOf(awaited).isEmpty()) {
+      absent = null;
+      run();
+      return;
+    }
+    host.after(
+        awaited.probe(),
+        answers -> {
+          absent = answers ? null : awaited;
+          renewPatience();
+          host.scheduler().schedule(this::start, answers ? 0 : MAX_PAUSE_MS);
+        });
+  }
+
+  private SlotSet slotsOf(Channel channel) {
+    return host.shards().owners().getOrDefault(channel.shard, SlotSet.NONE);
+  }
+
+  /** Lets the jobs that do not need a silent shard go ahead, here and among the followers. */
+  private void standAside(Channel silent) {
+    absent = silent;
+    renewPatience();
+    SlotSet slots = slotsOf(silent);
+    List<Job<?>> unaffected =
+        jobs.stream()
+            .filter(job -> job.keys.stream().map(RequestKeys::slotOf).noneMatch(slots::contains))
+            .toList();
+    if (!unaffected.isEmpty() && unaffected.size() < jobs.size()) {
+      jobs.removeAll(unaffected);
+      coordinator.start(unaffected);
+    }
+    coordinator.release(this);
+  }
+
+  private void run() {
+    Job<?> first = jobs.getFirst();
+    boolean locks = first.mode != Job.Mode.READ || failures >= READS_WITHOUT_LOCKS;
+    Attempt current = coordinator.newAttempt(first.age, locks);
+    attempt = current;
+    tickedMs = host.clockMs();
+    host.after(
+        current.outcome.handle((_, failure) -> Optional.ofNullable(failure)),
+        failure -> ended(current, failure.orElse(null)));
+    List<CompletableFuture<Runnable>> results = new ArrayList<>();
+    jobs.forEach(job -> results.add(job.runIn(current)));
+    host.after(Attempt.all(results), all -> commit(current, all));
+  }
+
+  private void commit(Attempt current, List<Runnable> all) {
+    boolean takes = jobs.getFirst().mode == Job.Mode.TAKE;
+    if (takes && jobs.getFirst().result.isDone()) {
+      current.fail(Interruption.NOT_RUN);
+    }
+    if (!current.isOver()) {
+      deliveries = all;
+      current.voting = true;
+      coordinator.decisions.commit(current, takes, () -> coordinator.release(this));
+    }
+  }
+
+  private void ended(Attempt ended, @Nullable Throwable failure) {
+    attempt = null;
+    if (failure == null) {
+      coordinator.stats.committed(ended, jobs.size());
+      deliveries.forEach(Runnable::run);
+      coordinator.committed(this);
+      return;
+    }
+    if (!failure.equals(Interruption.UNKNOWN)) {
+      coordinator.decisions.abort(ended);
+    }
+    if (ended.unanswered != null) {
+      standAside(ended.unanswered);
+    }
+    if (failure.equals(Interruption.RETRY)
+        || failure.equals(TIMED_OUT)
+        || (failure.equals(KeyLocks.LOCKED) && isPaused())) {
+      coordinator.stats.retries++;
+      long pauseMs = Math.min(MAX_PAUSE_MS, (1L << Math.min(failures++, 10)) / 4);
+      host.scheduler().schedule(this::start, pauseMs);
+    } else if (failure.equals(Interruption.DISBAND)
+        || (jobs.size() > 1 && failure instanceof CommandError)) {
+      // An error may concern one job, or only their sum.
+      disband();
+    } else {
+      fail(failure);
+    }
+  }
+
+  private void fail(Throwable failure) {
+    if (failure instanceof Error error) {
+      throw error;
+    }
+    boolean expected = failure instanceof CommandError || failure instanceof Interruption;
+    if (!expected) {
+      LOG.error("A transaction across shards failed", failure);
+    }
+    Throwable reason =
+        expected ? failure : CommandError.err("internal error, see the server's log");
+    jobs.forEach(job -> job.result.completeExceptionally(reason));
+    coordinator.ended(this);
+  }
+
+  void tick() {
+    if (isSlow()) {
+      coordinator.release(this);
+    }
+    Attempt current = attempt;
+    if (current == null) {
+      return;
+    }
+    superviseScript(current);
+    if (current.irrevocable) {
+      jobs.stream()
+          .filter(this::isOverdue)
+          .forEach(job -> job.result.completeExceptionally(Interruption.UNKNOWN));
+    } else if (jobs.stream().anyMatch(this::isOverdue)) {
+      current.fail(TIMED_OUT);
+    } else if (isSlow() && jobs.size() > 1 && !current.voting) {
+      current.fail(Interruption.DISBAND);
+    } else {
+      current.channels().forEach(Channel::keepAlive);
+    }
+  }
+
+  private void superviseScript(Attempt current) {
+    long elapsedMs = host.clockMs() - tickedMs;
+    tickedMs += elapsedMs;
+    RunningScript script = current.script;
+    if (script == null) {
+      return;
+    }
+    if (!script.isStalled()) {
+      jobs.forEach(job -> job.excuse(elapsedMs));
+    }
+    if (script.checkSlow()) {
+      if (jobs.size() > 1) {
+        current.fail(SLOW_SCRIPT);
+      } else {
+        // Its followers now wait for the locks, which has a time limit.
+        coordinator.release(this);
+      }
+    }
+  }
+
+  void leadershipLost() {
+    if (attempt != null) {
+      attempt.fail(Interruption.NOT_RUN);
+    }
+  }
+}

@@ -1,0 +1,240 @@
+package io.engramdb.node.transaction.participant;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.command.TransactionState.WatchedKey;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.ExpiryMode;
+import io.engramdb.node.engine.KeyInspector;
+import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.engine.LinkedValue;
+import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueType;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.StepRunner;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.v1.Caller;
+import io.engramdb.node.transaction.v1.Command;
+import io.engramdb.node.transaction.v1.Event;
+import io.engramdb.node.transaction.v1.Result;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the steps of a call whose keys the draft holds. The live keys stay as they are. */
+final class DraftRunner {
+  private static final int WORD_BYTES = 48;
+
+  private final Host host;
+  private final Shard shard;
+  private final Scratch scratch;
+  private final StepRunner live;
+  private final LockTable table;
+
+  DraftRunner(Host host, Scratch scratch, LockTable table) {
+    this.host = host;
+    this.scratch = scratch;
+    this.table = table;
+    shard = host.shard();
+    live = StepRunner.live(shard);
+  }
+
+  /** Removes what has expired of a key, as a command's look-up would. That drops its drafts. */
+  void expire(DatabaseKey key) {
+    KeyInspector keys = new KeyInspector(shard.keyspaces().database(key.database()));
+    Entry entry = keys.find(key.name().array());
+    if (entry != null && Math.min(keys.keyDueMs(entry), keys.fieldDueMs(entry)) <= shard.nowMs()) {
+      shard.expireKeys(key.database(), List.of(key.name()));
+    }
+  }
+
+  /** Adds the keys to which the call's values refer. Returns whether there are new ones. */
+  boolean followLinks(Draft draft, DraftCall call) {
+    boolean added = false;
+    for (DatabaseKey key : List.copyOf(call.keys)) {
+      added |= call.link(key, linksOf(key, liveLinkedValue(key)));
+      Draft.Changed changed = draft.changed.get(key);
+      if (changed != null) {
+        added |= call.link(key, linksOf(key, changed.value()));
+      }
+    }
+    return added;
+  }
+
+  private @Nullable Value liveLinkedValue(DatabaseKey key) {
+    Keyspace database = shard.keyspaces().database(key.database());
+    Entry entry = new KeyInspector(database).find(key.name().array());
+    boolean mayLink =
+        entry != null
+            && entry.type() == ValueType.MODULE
+            && database.valueIndex(entry.typeName()) != null;
+    return entry != null && mayLink ? entry.peekValue() : null;
+  }
+
+  private List<DatabaseKey> linksOf(DatabaseKey key, @Nullable Value value) {
+    return value instanceof LinkedValue linked
+        ? linked.linkedKeys().stream()
+            .map(name -> new DatabaseKey(key.database(), Bytes.wrap(name)))
+            .filter(other -> host.shards().serves(RequestKeys.slotOf(other)))
+            .toList()
+        : List.of();
+  }
+
+  /** Returns the results. After an exception, the draft is unusable. */
+  List<Result> run(Draft draft, DraftCall call) {
+    draft.timeMs = draft.timeMs == 0 ? shard.nowMs() : draft.timeMs;
+    for (DatabaseKey key : call.keys) {
+      draft.newestSeen = Math.max(draft.newestSeen, live.newestChangeOf(key));
+    }
+    return scratch.use(() -> runSteps(draft, call));
+  }
+
+  private List<Result> runSteps(Draft draft, DraftCall call) {
+    Result[] results = new Result[call.parts.size()];
+    Set<DatabaseKey> needed = new LinkedHashSet<>();
+    long replyBytes = 0;
+    // These come first, because the end of a live command may move a lent value to flash.
+    for (int i = 0; i < results.length; i++) {
+      DraftCall.Part part = call.parts.get(i);
+      CommandSpec spec = part.spec();
+      if (spec != null && readsLiveValues(part, draft, call)) {
+        results[i] = resultOf(runLive(spec, part, draft), draft);
+        replyBytes = checkSize(replyBytes + results[i].getReply().size());
+      } else if (part.spec() != null) {
+        needed.addAll(part.keys());
+        needed.addAll(call.linked);
+      }
+    }
+    DraftValues values = new DraftValues(host, scratch, draft, call);
+    try {
+      shard.keyspaces().beginCommand(draft.timeMs, ExpiryMode.PRIMARY, false);
+      needed.forEach(values::load);
+      scratch.beginRecording();
+      for (int i = 0; i < results.length; i++) {
+        DraftCall.Part part = call.parts.get(i);
+        if (results[i] == null) {
+          results[i] = runOnDraft(part, draft, call);
+          replyBytes = checkSize(replyBytes + results[i].getReply().size());
+        }
+        if (part.keys().stream().anyMatch(call.linked::contains)) {
+          results[i] = results[i].toBuilder().setLinked(true).build();
+        }
+      }
+      if (!call.trial) {
+        draft.touched.addAll(scratch.touched);
+        table.charge(draft, values.keep());
+      }
+    } finally {
+      values.giveBack();
+    }
+    return List.of(results);
+  }
+
+  private static boolean readsLiveValues(DraftCall.Part part, Draft draft, DraftCall call) {
+    Predicate<DatabaseKey> isUnchanged =
+        key -> !call.written.contains(key) && !draft.changed.containsKey(key);
+    return !part.writes()
+        && part.step().getEventsCount() == 0
+        && part.keys().stream().allMatch(isUnchanged)
+        && call.linked.stream().allMatch(isUnchanged);
+  }
+
+  private Scratch.Output runLive(CommandSpec spec, DraftCall.Part part, Draft draft) {
+    Supplier<Scratch.Output> read =
+        () -> scratch.runOn(live, spec, part.args(), setting(part, draft));
+    return part.isSilent() ? host.uncounted(() -> host.hub().withoutEvents(read)) : read.get();
+  }
+
+  private static StepRunner.Setting setting(DraftCall.Part part, Draft draft) {
+    Caller caller = part.step().getCaller();
+    return new StepRunner.Setting(
+        Scratch.clientOf(caller, part.database()),
+        draft.timeMs,
+        false,
+        part.step().getMayBlock(),
+        caller.getInScript());
+  }
+
+  private Result runOnDraft(DraftCall.Part part, Draft draft, DraftCall call) {
+    CommandSpec spec = part.spec();
+    if (spec == null) {
+      return Result.newBuilder().setWatchBroken(isWatchBroken(part, draft)).build();
+    }
+    StepRunner.Setting setting = setting(part, draft);
+    long grownBytes = shard.memory().grownBytes();
+    Scratch.Output output = scratch.run(spec, part.args(), setting);
+    if (setting.client().tracking != null) {
+      live.noteRead(spec, part.args(), setting.client());
+    }
+    List<Command> effects = scratch.effects.take();
+    if (!call.trial) {
+      draft.growthBytes += shard.memory().grownBytes() - grownBytes;
+      record(draft, effects, eventsOf(part));
+      if (!part.step().getInternal()) {
+        scratch.countLookups();
+      }
+    }
+    scratch.events.clear();
+    return resultOf(output, draft).toBuilder().setWrote(!call.trial && !effects.isEmpty()).build();
+  }
+
+  private List<Event> eventsOf(DraftCall.Part part) {
+    return part.step().getHasEvents() || part.isSilent()
+        ? part.step().getEventsList()
+        : scratch.events.stream().map(Messages::of).toList();
+  }
+
+  private void record(Draft draft, List<Command> effects, List<Event> events) {
+    draft.writes.addAllEffects(effects).addAllEvents(events);
+    draft.writes.setHasEvents(draft.writes.getHasEvents() || scratch.collectsEvents());
+    long bytes = events.stream().mapToLong(Event::getSerializedSize).sum();
+    long words = 0;
+    for (Command effect : effects) {
+      bytes += effect.getSerializedSize();
+      words += effect.getWordsCount();
+    }
+    draft.writtenBytes = checkSize(draft.writtenBytes + bytes);
+    table.charge(draft, bytes + WORD_BYTES * words);
+  }
+
+  private long checkSize(long bytes) {
+    if (bytes > host.limitBytes()) {
+      throw SpanningPort.TOO_LARGE;
+    }
+    return bytes;
+  }
+
+  /** A session that has lost a watch, or never had it, counts as broken. */
+  private boolean isWatchBroken(DraftCall.Part part, Draft draft) {
+    ConnectedClient session = host.clients().apply(part.step().getCaller().getClient());
+    if (session == null || session.state().transaction.broken) {
+      return true;
+    }
+    Set<WatchedKey> watched = session.state().transaction.watched();
+    return part.keys().stream()
+        .anyMatch(
+            key ->
+                !watched.contains(new WatchedKey(key.database(), key.name()))
+                    || draft.touched.contains(key)
+                    || scratch.touched.contains(key));
+  }
+
+  private static Result resultOf(Scratch.Output output, Draft draft) {
+    Result.Builder result = Result.newBuilder().setReply(Messages.wrap(output.reply()));
+    KeyWait wait = output.waitsFor();
+    if (wait != null) {
+      result.setWait(Messages.waitOf(wait, draft.timeMs));
+    }
+    return result.build();
+  }
+}

@@ -1,0 +1,361 @@
+package io.engramdb.node.transaction.participant;
+
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.engine.ColdReadException;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.node.shard.ShardTier;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.LocalDraft;
+import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.Timeouts;
+import io.engramdb.node.transaction.records.TransactionRecords;
+import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Caller;
+import io.engramdb.node.transaction.v1.Execute;
+import io.engramdb.node.transaction.v1.Reply;
+import io.engramdb.node.transaction.v1.Reply.Status;
+import io.engramdb.node.transaction.v1.Request;
+import io.engramdb.node.transaction.v1.Result;
+import io.engramdb.node.transaction.v1.Writes;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A participant's first phase: takes the locks that a call needs, and runs it on its draft. An
+ * older transaction drops a younger one's draft, and a younger one waits, so none can deadlock.
+ */
+public final class Drafts implements LocalDraft {
+  private static final Logger LOG = LoggerFactory.getLogger(Drafts.class);
+
+  /** A pause ends before the requests that it holds give up. */
+  private static final long MAX_PAUSE_MS = Timeouts.LOCK_WAIT_MS - 1_000;
+
+  private static final long SILENCE_MS = 2_000;
+  private static final long POLL_MS = 5;
+  private static final int MAX_PREFETCHES = 3;
+
+  public final LockTable table;
+  public final LockedKeys lockedKeys;
+  public final DraftRunner runner;
+
+  private final Host host;
+  private final Shard shard;
+  private final TransactionRecords records;
+  private final RandomGenerator tickets;
+  private final Set<Draft> waiting = new TreeSet<>(Draft.OLDEST_FIRST);
+  private boolean wakeScheduled;
+  private boolean pollScheduled;
+  private long pausedUntilMs = Long.MIN_VALUE;
+
+  /** Tasks that will let waiting calls try again. Until then, new calls wait too. */
+  private int grantsScheduled;
+
+  public Drafts(Host host, Scratch scratch, LockedKeys.SpanTest spanTest, RandomGenerator tickets) {
+    this.host = host;
+    this.tickets = tickets;
+    shard = host.shard();
+    records = host.records();
+    table = new LockTable(host, this::released);
+    lockedKeys = new LockedKeys(host, table, spanTest);
+    runner = new DraftRunner(host, scratch, table);
+  }
+
+  public int waitingCount() {
+    return waiting.size();
+  }
+
+  /** Writes wait, and drafts that have written are lost. Prepared transactions still end. */
+  public void pause(long durationMs) {
+    pausedUntilMs = host.clockMs() + Math.min(durationMs, MAX_PAUSE_MS);
+  }
+
+  private boolean isPaused() {
+    return shard.limits().dataStill || host.clockMs() < pausedUntilMs;
+  }
+
+  public CompletableFuture<Reply> execute(Request request) {
+    Execute execute = request.getExecute();
+    Draft draft = table.find(request.getId());
+    if (draft == null && request.getTicket() == 0 && takesPart()) {
+      draft =
+          new Draft(request.getId(), tickets.nextLong() | 1, execute.getAge(), execute.getLocks());
+      table.open(draft);
+    }
+    if (draft == null
+        || (request.getTicket() != 0 && request.getTicket() != draft.ticket)
+        || execute.getSequence() != draft.sequence + 1
+        || draft.call != null) {
+      return CompletableFuture.completedFuture(Messages.reply(Status.LOST));
+    }
+    draft.sequence++;
+    draft.usedMs = host.clockMs();
+    DraftCall call;
+    try {
+      call =
+          new DraftCall(
+              execute.getStepsList(), execute.getTrial(), shard.commandTable(), draft.usedMs);
+    } catch (CommandError unknown) {
+      table.close(draft);
+      return CompletableFuture.completedFuture(Messages.refusal(unknown));
+    }
+    draft.call = call;
+    waiting.add(draft);
+    if (grantsScheduled == 0) {
+      advance(draft);
+    }
+    return call.reply;
+  }
+
+  /** The draft with this ticket, if it is still valid. */
+  @Nullable Draft find(AttemptId id, long ticket) {
+    Draft draft = table.find(id);
+    return draft != null && draft.ticket == ticket ? draft : null;
+  }
+
+  /** Closes a draft, and returns it if its keys are still as it has seen them. */
+  @Nullable Draft take(AttemptId id, long ticket) {
+    Draft draft = find(id, ticket);
+    if (draft == null) {
+      return null;
+    }
+    table.close(draft);
+    boolean paused = isPaused() && draft.writes.getEffectsCount() > 0;
+    boolean valid =
+        takesPart()
+            && !paused
+            && servesAll(draft.keys)
+            && draft.keys.stream().noneMatch(records::isPrepared);
+    return valid ? draft : null;
+  }
+
+  @Override
+  public void seal(AttemptId id) {
+    Draft draft = table.find(id);
+    if (draft != null) {
+      draft.sealed = true;
+    }
+  }
+
+  @Override
+  public @Nullable Writes takeWrites(AttemptId id, long ticket) {
+    Draft draft = take(id, ticket);
+    return draft == null ? null : draft.writes.build();
+  }
+
+  private boolean takesPart() {
+    return host.isLeading() && host.isAvailable();
+  }
+
+  private boolean servesAll(Set<DatabaseKey> keys) {
+    return keys.stream().allMatch(key -> host.shards().serves(RequestKeys.slotOf(key)));
+  }
+
+  private void advance(Draft draft) {
+    DraftCall call = draft.call;
+    if (draft.closed || call == null) {
+      waiting.remove(draft);
+      return;
+    }
+    if (call.blocker != null && isTaken(draft, call.blocker)) {
+      return;
+    }
+    try {
+      if (!takesPart() || !servesAll(call.keys) || !hasSessions(call)) {
+        table.close(draft);
+      } else if (isReady(draft, call)) {
+        List<Result> results = runner.run(draft, call);
+        Reply.Builder reply = Reply.newBuilder().setStatus(Status.OK).addAllResults(results);
+        answer(draft, call, reply.setWrote(draft.writes.getEffectsCount() > 0));
+      }
+    } catch (RuntimeException failure) {
+      answer(draft, call, replyTo(failure).toBuilder());
+      table.close(draft);
+    }
+    if (draft.closed) {
+      waiting.remove(draft);
+    }
+  }
+
+  private static Reply replyTo(RuntimeException failure) {
+    return switch (failure) {
+      case CommandError error -> Messages.refusal(error);
+
+      case ColdReadException _ -> Messages.reply(Status.LOST);
+      default -> {
+        LOG.error("A step of a transaction failed", failure);
+        yield Messages.refusal(CommandError.err("internal error, see the server's log"));
+      }
+    };
+  }
+
+  private void answer(Draft draft, DraftCall call, Reply.Builder reply) {
+    waiting.remove(draft);
+    draft.call = null;
+    draft.usedMs = host.clockMs();
+    call.reply.complete(reply.setTicket(draft.ticket).build());
+  }
+
+  /** A client that caches a value needs a session here, or it would miss the invalidation. */
+  private boolean hasSessions(DraftCall call) {
+    for (DraftCall.Part part : call.parts) {
+      Caller caller = part.step().getCaller();
+      ConnectedClient session =
+          caller.getTracks() ? host.clients().apply(caller.getClient()) : null;
+      if (caller.getTracks() && (session == null || session.state().tracking == null)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isReady(Draft draft, DraftCall call) {
+    if (call.prefetching) {
+      return false;
+    }
+    if (!isAdmitted(draft, call)) {
+      pollSoon();
+      return false;
+    }
+    shard.beginTurn();
+    do {
+      if (!lockAll(draft, call) || awaitsValues(draft, call)) {
+        return false;
+      }
+    } while (runner.followLinks(draft, call));
+    return !draft.closed;
+  }
+
+  /**
+   * Applies the shard's backpressure and limits, as for a client's command.
+   *
+   * @throws CommandError if the shard refuses a command
+   */
+  private boolean isAdmitted(Draft draft, DraftCall call) {
+    ClientState client = new ClientState(0, "", "", 0);
+    for (DraftCall.Part part : call.parts) {
+      CommandSpec spec = part.spec();
+      if (spec != null) {
+        client.database = part.database();
+        if (!shard.admits(spec, client)
+            || (part.writes() && isPaused())
+            || shard.heldKeys().throttles(spec, part.args(), client.database)) {
+          return false;
+        }
+        CommandError refusal = shard.executor().refuseByState(spec, client);
+        boolean isFull = CommandError.OOM.equals(refusal) || CommandError.NO_SPACE.equals(refusal);
+        if (refusal != null && !(isFull && part.step().getCaller().getAllowsOom())) {
+          throw refusal;
+        }
+      }
+    }
+    return !draft.locks
+        || call.keys.stream().noneMatch(key -> shard.heldKeys().holds(key.database(), key.name()));
+  }
+
+  private boolean lockAll(Draft draft, DraftCall call) {
+    if (draft.locks && draft.keys.isEmpty() && call.keys.stream().anyMatch(lockedKeys::isFenced)) {
+      return false;
+    }
+    for (DatabaseKey key : call.keys) {
+      runner.expire(key);
+      if (draft.closed || isTaken(draft, key)) {
+        call.blocker = key;
+        return false;
+      }
+      Draft holder = draft.locks ? table.holderOf(key) : null;
+      if (holder != null && !holder.equals(draft)) {
+        table.close(holder);
+      }
+      table.add(draft, key);
+    }
+    return true;
+  }
+
+  /** Whether the draft must wait for the key. A younger holder does not count. */
+  private boolean isTaken(Draft draft, DatabaseKey key) {
+    Draft holder = draft.locks ? table.holderOf(key) : null;
+    return records.isPrepared(key)
+        || (holder != null && (holder.sealed || Draft.OLDEST_FIRST.compare(holder, draft) < 0));
+  }
+
+  private boolean awaitsValues(Draft draft, DraftCall call) {
+    Runnable resume =
+        () -> {
+          call.prefetching = false;
+          advance(draft);
+        };
+    ShardTier tier = shard.tier();
+    call.prefetching =
+        tier != null
+            && call.prefetches++ < MAX_PREFETCHES
+            && tier.awaitsValues(call.loaded, resume);
+    return call.prefetching;
+  }
+
+  /** Locks were released. The clients that wait for them run first, and then the waiting calls. */
+  public void released() {
+    if (waiting.isEmpty() && shard.heldKeys().waitingCount() == 0) {
+      lockedKeys.resumeWaiting();
+      return;
+    }
+    if (wakeScheduled) {
+      return;
+    }
+    wakeScheduled = true;
+    grantsScheduled++;
+    ShardScheduler scheduler = host.scheduler();
+    scheduler.execute(
+        () -> {
+          wakeScheduled = false;
+          lockedKeys.resumeWaiting();
+          scheduler.execute(() -> scheduler.execute(this::grant));
+        });
+  }
+
+  private void grant() {
+    grantsScheduled--;
+    List.copyOf(waiting).forEach(this::advance);
+  }
+
+  private void pollSoon() {
+    if (!pollScheduled) {
+      pollScheduled = true;
+      Runnable poll =
+          () -> {
+            pollScheduled = false;
+            released();
+          };
+      host.scheduler().schedule(poll, POLL_MS);
+    }
+  }
+
+  /** Answers the calls that have waited long, and drops the drafts of silent coordinators. */
+  public void tick() {
+    long nowMs = host.clockMs();
+    for (Draft draft : List.copyOf(table.drafts())) {
+      DraftCall call = draft.call;
+      if (call != null) {
+        if (nowMs - call.arrivedMs > Timeouts.CALL_WAIT_MS) {
+          answer(draft, call, Reply.newBuilder().setStatus(Status.WAITING));
+        }
+      } else if (nowMs - draft.usedMs > SILENCE_MS) {
+        table.close(draft);
+      }
+    }
+    lockedKeys.forgetOldWaits();
+    released();
+  }
+}

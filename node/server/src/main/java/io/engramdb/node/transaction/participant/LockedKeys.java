@@ -1,0 +1,235 @@
+package io.engramdb.node.transaction.participant;
+
+import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.cluster.RequestKeys.Use;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.ClusterDatabases;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.TransactionState.Queued;
+import io.engramdb.node.command.TransactionState.WatchedKey;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.KeyLocks;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Timeouts;
+import io.engramdb.node.transaction.records.TransactionRecords;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which ordinary requests wait for transactions. A write waits for a locked key, and a read
+ * only for a prepared one. A request that cannot name its keys waits until its slot has no prepared
+ * key.
+ *
+ * <p>So that a request for several keys does not starve, it keeps new drafts away from them. It
+ * does so only while it waits for a transaction that needs no further lock, or both could deadlock.
+ */
+public final class LockedKeys implements KeyLocks {
+
+  private static final int ALL_SLOTS = -1;
+
+  /** For this long after a script has left its slot, scripts wait for the keys of all slots. */
+  private static final long STRAY_MS = 60_000;
+
+  /** What one request needs, and what is in its way. */
+  private static final class Conflict {
+    private final List<DatabaseKey> keys = new ArrayList<>(1);
+    private final Set<Integer> slots = new HashSet<>(0);
+    private boolean found;
+    private boolean endsWithoutLocks;
+
+    void add(boolean isFinal) {
+      found = true;
+      endsWithoutLocks |= isFinal;
+    }
+  }
+
+  /** A client's wait, which began when it had sent so many commands. */
+  private record Waiting(long commandCount, long sinceMs) {}
+
+  /** Recognizes a request that takes its own locks. */
+  @FunctionalInterface
+  public interface SpanTest {
+    boolean spansShards(CommandSpec spec, Args args, ClientState client);
+  }
+
+  private final Host host;
+  private final TransactionRecords records;
+  private final LockTable table;
+  private final SpanTest spanTest;
+  private final Map<Long, Waiting> waits = new HashMap<>();
+
+  private final Set<Integer> fencedSlots = new HashSet<>();
+  private final Set<DatabaseKey> fencedKeys = new HashSet<>();
+
+  /** The slot of the script that was checked last, and so runs next. */
+  private int scriptSlot = ALL_SLOTS;
+
+  private long strayUntilMs = Long.MIN_VALUE;
+
+  LockedKeys(Host host, LockTable table, SpanTest spanTest) {
+    this.host = host;
+    this.table = table;
+    this.spanTest = spanTest;
+    records = host.records();
+  }
+
+  @Override
+  public boolean holdsBack(CommandSpec spec, Args args, ClientState client) {
+    client.lockedOut = false;
+    if (!hasLocks() || !seesLocks(client)) {
+      return false;
+    }
+    Conflict conflict = new Conflict();
+    if (!client.transaction.open) {
+      examine(spec, args, client.database, conflict);
+    } else if (spec.isExec()) {
+      examineTransaction(client, conflict);
+    }
+    if (!conflict.found || spanTest.spansShards(spec, args, client)) {
+      return false;
+    }
+    long nowMs = host.clockMs();
+    Waiting wait = waits.get(client.id);
+    if (wait == null || wait.commandCount() != client.commandCount) {
+      waits.put(client.id, new Waiting(client.commandCount, nowMs));
+      client.lockWaitStartNanos = System.nanoTime();
+    } else if (nowMs - wait.sinceMs() > Timeouts.LOCK_WAIT_MS) {
+      client.lockedOut = true;
+      return false;
+    }
+    fencedSlots.addAll(conflict.slots);
+    if (conflict.endsWithoutLocks && conflict.keys.size() > 1) {
+      fencedKeys.addAll(conflict.keys);
+    }
+    return true;
+  }
+
+  private boolean hasLocks() {
+    return records.hasPrepares() || table.hasHolders();
+  }
+
+  /** An ordinary read on a replica may be stale anyway. */
+  private boolean seesLocks(ClientState client) {
+    return host.shard().state().leads() || client.inLinearizableRead;
+  }
+
+  private void examineTransaction(ClientState client, Conflict conflict) {
+    for (WatchedKey key : client.transaction.watched()) {
+      examine(new DatabaseKey(key.database(), key.key()), false, conflict);
+    }
+    int database = client.database;
+    for (Queued queued : client.transaction.queue()) {
+      database = ClusterDatabases.selectedAfter(queued.spec(), queued.args(), database);
+      examine(queued.spec(), queued.args(), database, conflict);
+    }
+  }
+
+  @Override
+  public boolean conflicts(CommandSpec spec, Args args, int database) {
+    Conflict conflict = new Conflict();
+    if (hasLocks() && host.shard().state().leads()) {
+      examine(spec, args, database, conflict);
+    }
+    return conflict.found;
+  }
+
+  private void examine(CommandSpec spec, Args args, int database, Conflict conflict) {
+    if (!spec.acceptsWords(args.count())) {
+      return;
+    }
+    List<Use> uses = RequestKeys.of(spec, args, database);
+    if (spec.runsScript() || usesUnnamedKeys(spec, args)) {
+      int slot = slotOfUnnamedKeys(spec, uses, database);
+      if (spec.runsScript()) {
+        scriptSlot = slot;
+        slot = host.clockMs() < strayUntilMs ? ALL_SLOTS : slot;
+      }
+      if (hasPreparedKeysIn(slot)) {
+        conflict.slots.add(slot);
+        conflict.add(true);
+      }
+    }
+    boolean writes = spec.mayReplicate(args);
+    uses.forEach(use -> examine(use.key(), writes, conflict));
+  }
+
+  private void examine(DatabaseKey key, boolean writes, Conflict conflict) {
+    conflict.keys.add(key);
+    Draft holder = writes ? table.holderOf(key) : null;
+    if (records.isPrepared(key)) {
+      conflict.add(true);
+    } else if (holder != null) {
+      conflict.add(holder.sealed);
+    }
+  }
+
+  private static boolean usesUnnamedKeys(CommandSpec spec, Args args) {
+    return spec.has(CommandFlag.CHANGES_ALL_KEYS) || spec.crossing().usesUnnamedKeys(args);
+  }
+
+  private static int slotOfUnnamedKeys(CommandSpec spec, List<Use> uses, int database) {
+    if (database != 0 && spec.usesDatabase()) {
+      return DatabaseSlots.of(database);
+    }
+    return uses.isEmpty() ? ALL_SLOTS : uses.getFirst().slot();
+  }
+
+  private boolean hasPreparedKeysIn(int slot) {
+    return slot == ALL_SLOTS ? records.hasPrepares() : records.hasPreparedKeysIn(slot);
+  }
+
+  @Override
+  public boolean stopsScript(CommandSpec spec, Args args, ClientState client) {
+    if (!records.hasPrepares() || !seesLocks(client)) {
+      return false;
+    }
+    List<Use> uses = RequestKeys.of(spec, args, client.database);
+    if (uses.stream().anyMatch(use -> use.slot() != scriptSlot)) {
+      // Stopping a script that has written costs a rebuild, which must not happen again and again.
+      strayUntilMs = host.clockMs() + STRAY_MS;
+    }
+    return uses.stream().anyMatch(use -> records.isPrepared(use.key()))
+        || (usesUnnamedKeys(spec, args)
+            && hasPreparedKeysIn(slotOfUnnamedKeys(spec, uses, client.database)));
+  }
+
+  /** Whether a draft that has no key yet must not take this one. */
+  boolean isFenced(DatabaseKey key) {
+    return fencedKeys.contains(key)
+        || fencedSlots.contains(ALL_SLOTS)
+        || (!fencedSlots.isEmpty() && fencedSlots.contains(RequestKeys.slotOf(key)));
+  }
+
+  /** Lets the waiting requests try again, in a later task. Those that still wait fence again. */
+  void resumeWaiting() {
+    fencedSlots.clear();
+    fencedKeys.clear();
+    if (host.shard().heldKeys().waitingCount() > 0) {
+      host.shard().resumeHeldSoon();
+    }
+    host.shard().blocked().retryLocked();
+  }
+
+  public long waitingCount() {
+    return waits.keySet().stream()
+        .map(host.clients()::apply)
+        .filter(session -> session != null && session.state().lockWaitStartNanos != 0)
+        .count();
+  }
+
+  void forgetOldWaits() {
+    long nowMs = host.clockMs();
+    waits.values().removeIf(wait -> nowMs - wait.sinceMs() > 2 * Timeouts.LOCK_WAIT_MS);
+  }
+
+  public void forgetWaits() {
+    waits.clear();
+  }
+}

@@ -1,0 +1,105 @@
+package io.engramdb.node.transaction.script;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Secrets;
+import io.engramdb.node.command.TransactionState;
+import io.engramdb.node.transaction.commands.Invocation;
+import io.engramdb.node.transaction.commands.ScriptRunner;
+import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.coordinator.Attempt;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a script has done besides its writes. It waits for the commit, so that subscribers, monitors
+ * and the statistics see nothing of an attempt that is repeated.
+ */
+final class ScriptJournal implements ScriptRunner.Journal {
+  /** Beyond this, a script's calls are reported while it runs. */
+  private static final long MAX_REPORT_BYTES = 64 << 10;
+
+  private record Report(int database, Runnable action) {}
+
+  /** The script's reply, if that is an error. */
+  @Nullable CommandError failure;
+
+  private final Host host;
+  private final Attempt attempt;
+  private final ClientState client;
+  private final List<Report> reports = new ArrayList<>();
+  private final List<Runnable> messages = new ArrayList<>();
+  private long reportBytes;
+
+  ScriptJournal(Host host, Attempt attempt, Invocation script) {
+    this.host = host;
+    this.attempt = attempt;
+    client = script.client();
+    if (host.hub().isMonitored()) {
+      add(script.database(), 0, () -> host.hub().ran(script.args(), Secrets.NONE, client, false));
+    }
+  }
+
+  void called(Invocation call, int database, @Nullable CommandError error) {
+    add(
+        database,
+        TransactionState.heapBytesOf(call.args()),
+        () -> host.shard().executor().ranInScript(call.spec(), call.args(), client, error));
+  }
+
+  void rejected(@Nullable CommandSpec spec, CommandError error) {
+    add(
+        0,
+        2L * error.line().length,
+        () -> host.shard().executor().scriptPortOf(client).rejected(spec, error));
+  }
+
+  private void add(int database, long bytes, Runnable action) {
+    reports.add(new Report(database, action));
+    reportBytes += bytes;
+    if (reportBytes > MAX_REPORT_BYTES) {
+      reportEarly();
+    }
+  }
+
+  /** Keeps the message of a PUBLISH or SPUBLISH. Returns how many would receive it now. */
+  int addMessage(CommandSpec spec, Args args) {
+    boolean sharded = !spec.keys().isEmpty();
+    Bytes channel = args.bytes(1);
+    attempt.hold(TransactionState.heapBytesOf(args));
+    messages.add(() -> host.hub().publish(sharded, channel, args.copy(2)));
+    return host.hub().countReceivers(sharded, channel);
+  }
+
+  /** As {@link #report}, where no reply follows. */
+  void reportEarly() {
+    report();
+    host.shard().runEnded();
+  }
+
+  @Override
+  public @Nullable CommandError failure() {
+    return failure;
+  }
+
+  @Override
+  public void report() {
+    int selected = client.database;
+    for (Report report : reports) {
+      client.database = report.database();
+      report.action().run();
+    }
+    client.database = selected;
+    reports.clear();
+    reportBytes = 0;
+  }
+
+  @Override
+  public void publish() {
+    messages.forEach(Runnable::run);
+  }
+}
