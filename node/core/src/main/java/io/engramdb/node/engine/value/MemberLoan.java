@@ -85,7 +85,7 @@ public final class MemberLoan {
     originals.computeIfAbsent(Bytes.wrap(name.copy()), _ -> get(name));
   }
 
-  private void attach(@Nullable MemberLoan loan) {
+  void attach(@Nullable MemberLoan loan) {
     switch (collection) {
       case HashValue hash -> hash.lend(loan);
       case SetValue set -> set.loan = loan;
