@@ -1,16 +1,38 @@
 package io.engramdb.node.command;
 
+import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
 /** Coordinates the requests of endpoint clients that span shards. Shard thread only. */
 @NullMarked
 public interface SpanningPort {
+  /** The refusal for size in the words of release 0.4. Every such refusal begins with them. */
   @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
   CommandError TOO_LARGE =
       new CommandError("OOM", "the request is too large for a transaction across shards");
 
   /** The size limit of a transaction across shards. A small heap lowers it. */
   int MAX_BYTES = 32 << 20;
+
+  /** The refusal of a request that exceeds that size limit. */
+  static CommandError tooLarge(int limitBytes) {
+    return new CommandError(
+        TOO_LARGE.code(),
+        TOO_LARGE.getMessage()
+            + ": the size limit is "
+            + limitBytes
+            + " bytes (1/32 of the heap, at most "
+            + (MAX_BYTES >> 20)
+            + " MiB)");
+  }
+
+  /** Whether an encoded reply is a refusal for size, from any release. */
+  static boolean isTooLarge(byte[] reply) {
+    byte[] start = TOO_LARGE.line();
+    return reply.length > start.length
+        && reply[0] == '-'
+        && Arrays.equals(reply, 1, 1 + start.length, start, 0, start.length);
+  }
 
   /** What a watched key with a name of that length adds to a transaction's size. */
   static long watchBytes(int nameLength) {

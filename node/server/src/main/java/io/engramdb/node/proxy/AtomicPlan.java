@@ -15,9 +15,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class AtomicPlan implements Plan {
-  private static final List<byte[]> REFUSALS =
-      List.of(
-          EncodedReply.error(SpanningPort.TOO_LARGE), EncodedReply.error(CommandError.CROSS_SLOT));
+  private static final byte[] CROSS_SLOT = EncodedReply.error(CommandError.CROSS_SLOT);
 
   private final int firstSlot;
   private final MultiKeyPlan bySlot;
@@ -40,7 +38,7 @@ final class AtomicPlan implements Plan {
       return List.of();
     }
     byte[] reply = requireNonNull(whole.reply).bytes();
-    isSplit = REFUSALS.stream().anyMatch(refusal -> Arrays.equals(refusal, reply));
+    isSplit = SpanningPort.isTooLarge(reply) || Arrays.equals(CROSS_SLOT, reply);
     if (!isSplit) {
       return List.of();
     }

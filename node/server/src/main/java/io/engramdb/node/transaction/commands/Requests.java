@@ -7,7 +7,6 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EndpointScope;
-import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
@@ -122,7 +121,7 @@ public final class Requests {
     long bytes = 3 * sizeBytes;
     if (sizeBytes > SMALL_BYTES && !budget.admitsRequestBytes(bytes)) {
       return CompletableFuture.failedFuture(
-          sizeBytes > host.limitBytes() ? SpanningPort.TOO_LARGE : CommandError.DOES_NOT_FIT);
+          sizeBytes > host.limitBytes() ? host.tooLarge() : CommandError.DOES_NOT_FIT);
     }
     budget.charge(MemoryBudget.Use.REQUESTS, bytes);
     return work.get().whenComplete((_, _) -> budget.charge(MemoryBudget.Use.REQUESTS, -bytes));

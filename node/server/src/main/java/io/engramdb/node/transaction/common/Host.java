@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.common;
 
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.engine.KeyspaceStats;
@@ -38,6 +39,13 @@ public record Host(
   /** The limit of the values that a transaction gathers, and of its effects on one shard. */
   public int limitBytes() {
     return shard.memory().budget().queueLimitBytes(SpanningPort.MAX_BYTES);
+  }
+
+  /** The refusal above {@link #limitBytes}. An endpoint of release 0.4 needs its own exact text. */
+  public CommandError tooLarge() {
+    return shard.keyspaces().features().current().supportsExtendedTransactions()
+        ? SpanningPort.tooLarge(limitBytes())
+        : SpanningPort.TOO_LARGE;
   }
 
   /** The version may rise, or a region begin, on each shard at another time. */

@@ -10,7 +10,6 @@ import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ServerIdentity;
-import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
@@ -202,10 +201,10 @@ public final class Scratch implements KeyChangeListener {
       ReplyWriter writer = host.writers().writer(setting.client().protocol, buffer);
       wait = other.run(spec, args, setting, effects, writer);
     } catch (CommandError error) {
-      throw buffer.overflowed() ? SpanningPort.TOO_LARGE : error;
+      throw buffer.overflowed() ? host.tooLarge() : error;
     }
     if (buffer.overflowed()) {
-      throw SpanningPort.TOO_LARGE;
+      throw host.tooLarge();
     }
     return new Output(Arrays.copyOfRange(buffer.array(), buffer.start(), buffer.end()), wait);
   }

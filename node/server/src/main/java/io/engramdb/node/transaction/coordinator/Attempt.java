@@ -3,7 +3,6 @@ package io.engramdb.node.transaction.coordinator;
 import io.engramdb.node.base.Failures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.RequestKeys;
-import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Host;
@@ -196,7 +195,7 @@ public final class Attempt {
   public void hold(long bytes) {
     heldBytes += bytes;
     if (heldBytes > host.limitBytes()) {
-      fail(SpanningPort.TOO_LARGE);
+      fail(host.tooLarge());
     }
   }
 

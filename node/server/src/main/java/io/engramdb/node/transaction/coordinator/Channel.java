@@ -1,7 +1,6 @@
 package io.engramdb.node.transaction.coordinator;
 
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Messages;
@@ -71,7 +70,7 @@ final class Channel {
     steps.forEach(each -> execute.addSteps(each.step()));
     Request request = request(Kind.EXECUTE).setExecute(execute).build();
     if (request.getSerializedSize() > 2L * host.limitBytes()) {
-      attempt.fail(SpanningPort.TOO_LARGE);
+      attempt.fail(host.tooLarge());
       return;
     }
     sentMs = host.clockMs();

@@ -5,7 +5,6 @@ import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.KeyWait;
-import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
@@ -209,7 +208,7 @@ final class DraftRunner {
 
   private long checkSize(long bytes) {
     if (bytes > host.limitBytes()) {
-      throw SpanningPort.TOO_LARGE;
+      throw host.tooLarge();
     }
     return bytes;
   }
