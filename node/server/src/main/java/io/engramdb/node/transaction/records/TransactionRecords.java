@@ -76,6 +76,13 @@ public final class TransactionRecords implements LoggedState {
     return Collections.unmodifiableMap(dependencies);
   }
 
+  /** As {@link #dependencies}, with those of slot moves. */
+  public Map<String, Long> dependenciesWithMoves() {
+    Map<String, Long> all = new TreeMap<>(dependencies);
+    moves.forEach((shard, index) -> all.merge(shard, index, Math::max));
+    return all;
+  }
+
   public boolean hasPrepares() {
     return !prepares.isEmpty();
   }
