@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeyFlag;
+import io.engramdb.node.commands.TransferDump;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.v1.Reply;
@@ -88,6 +89,9 @@ final class DraftCall {
     CommandSpec spec = table.resolve(args);
     if (spec == null || spec.isContainer() || !spec.acceptsWords(args.count())) {
       throw CommandError.err("a shard does not know the command '" + args.briefToZero(0) + "'");
+    }
+    if (step.getInternal() && spec.fullName().equals("dump")) {
+      spec = spec.withHandler(new TransferDump(step.getMaxDumpBytes()));
     }
     List<Use> uses = RequestKeys.of(spec, args, step.getCommand().getDatabase());
     for (Use use : spec.onlyReads() ? List.<Use>of() : uses) {
