@@ -6,6 +6,7 @@ import io.engramdb.node.cluster.SpanCheck;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.SpanningReply;
@@ -17,6 +18,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.transaction.commands.Crossings;
 import io.engramdb.node.transaction.commands.Requests;
 import io.engramdb.node.transaction.common.Calls;
+import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Scratch;
@@ -133,11 +135,19 @@ public final class Transactions implements SpanningPort {
   }
 
   private CompletableFuture<Reply> call(String target, Request request, long timeoutMs) {
-    CompletableFuture<Reply> reply =
-        target.equals(host.shards().ownId())
-            ? handle(request)
-            : host.shards().call(target, request, timeoutMs);
-    return reply.exceptionally(_ -> Messages.reply(Status.UNKNOWN));
+    try {
+      return target.equals(host.shards().ownId())
+          ? handle(request)
+          : host.shards()
+              .call(target, request, timeoutMs)
+              .exceptionally(_ -> Messages.reply(Status.UNKNOWN));
+    } catch (RuntimeException fault) {
+      return CompletableFuture.completedFuture(refusalFor(Faults.reasonFor(fault)));
+    }
+  }
+
+  private static Reply refusalFor(RuntimeException reason) {
+    return Messages.refusal(reason instanceof CommandError error ? error : Faults.INTERNAL);
   }
 
   /** Answers the request of any shard, in a task of its own, because it may change keys. */
@@ -147,7 +157,10 @@ public final class Transactions implements SpanningPort {
         .execute(
             () -> {
               activate();
-              var _ = dispatch(request).thenAccept(reply::complete);
+              host.whenDone(
+                  CompletableFuture.completedFuture(request).thenCompose(this::dispatch),
+                  reply::complete,
+                  reason -> reply.complete(refusalFor(reason)));
             });
     return reply;
   }

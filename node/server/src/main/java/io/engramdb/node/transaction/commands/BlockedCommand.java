@@ -124,14 +124,7 @@ final class BlockedCommand {
         new Job<>(
             mode, Set.of(), 0, age, attempt -> attempt.inOrder(true, () -> work.apply(attempt)));
     job = started;
-    host.after(started.result, next);
-    var _ =
-        started.result.whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              }
-            });
+    host.after(started.result, next, result::completeExceptionally);
     requests.submit(started);
   }
 
@@ -201,7 +194,8 @@ final class BlockedCommand {
             var _ = requests.calls.call(shard, cancel, BELL_GRACE_MS);
           }
           continueAfter(blocked, status);
-        });
+        },
+        result::completeExceptionally);
   }
 
   private void continueAfter(Answer.Blocked blocked, Status status) {

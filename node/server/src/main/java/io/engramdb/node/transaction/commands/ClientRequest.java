@@ -1,6 +1,5 @@
 package io.engramdb.node.transaction.commands;
 
-import io.engramdb.node.base.Failures;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -55,16 +54,13 @@ final class ClientRequest implements SpanningReply {
 
   /** Ends the request with a result, which may fail as a {@link Job}'s does. */
   ClientRequest answeredBy(CompletableFuture<? extends Output> result) {
-    var _ =
-        result.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                output = value;
-                completion.complete(End.ANSWERED);
-              } else {
-                failed(Failures.unwrap(failure));
-              }
-            });
+    host.whenDone(
+        result,
+        value -> {
+          output = value;
+          completion.complete(End.ANSWERED);
+        },
+        this::failed);
     return this;
   }
 
@@ -177,7 +173,8 @@ final class ClientRequest implements SpanningReply {
             host.shard().beginTurn();
             output.publish();
             host.shard().runEnded();
-          });
+          },
+          _ -> {});
     }
   }
 }

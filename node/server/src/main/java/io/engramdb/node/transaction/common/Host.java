@@ -13,6 +13,7 @@ import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.shard.Workers;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -56,6 +57,11 @@ public record Host(
         && shards.mayCall();
   }
 
+  /** Whether all shards know the calls and records of feature version 4. */
+  public boolean isExtended() {
+    return shard.keyspaces().features().current().supportsExtendedTransactions();
+  }
+
   public boolean isLeading() {
     return shard.state() == ShardState.LEADING;
   }
@@ -82,8 +88,53 @@ public record Host(
     }
   }
 
-  /** Runs the task when the future completes, in a task of its own, whose failure is fatal. */
-  public <T> void after(CompletableFuture<T> future, Consumer<T> task) {
-    var _ = future.thenAccept(result -> scheduler.execute(() -> task.accept(result)));
+  /**
+   * Continues a future in a task of its own, which may change keys.
+   *
+   * @param onFailure ends the request if the future or the task fails. It gets the {@link
+   *     Faults#reasonFor reason}. Its own failure, and any {@link Error}, end the member
+   */
+  public <T extends @Nullable Object> void after(
+      CompletableFuture<T> future, Consumer<T> task, Consumer<RuntimeException> onFailure) {
+    continueOn(scheduler::execute, future, task, onFailure);
+  }
+
+  /** As {@link #after}, but at once, for a future that completes on the shard thread. */
+  public <T extends @Nullable Object> void whenDone(
+      CompletableFuture<T> future, Consumer<T> task, Consumer<RuntimeException> onFailure) {
+    continueOn(this::runOutsideFuture, future, task, onFailure);
+  }
+
+  /** For work that nobody awaits, and that the protocol repeats or can do without. */
+  public void inBackground(CompletableFuture<?> work) {
+    whenDone(work, _ -> {}, _ -> {});
+  }
+
+  private static <T extends @Nullable Object> void continueOn(
+      Executor executor,
+      CompletableFuture<T> future,
+      Consumer<T> task,
+      Consumer<RuntimeException> onFailure) {
+    var _ =
+        future.handle(
+            (result, failure) -> {
+              executor.execute(
+                  failure == null
+                      ? () -> Faults.guard(() -> task.accept(result), onFailure)
+                      : () -> onFailure.accept(Faults.reasonFor(failure)));
+              return null;
+            });
+  }
+
+  /** The future would swallow what its continuation throws. */
+  private void runOutsideFuture(Runnable continuation) {
+    try {
+      continuation.run();
+    } catch (RuntimeException | Error fatal) {
+      scheduler.execute(
+          () -> {
+            throw fatal;
+          });
+    }
   }
 }

@@ -102,6 +102,11 @@ public final class Messages {
         .build();
   }
 
+  /** The error of a {@link #refusal}. */
+  public static CommandError errorOf(Reply reply) {
+    return new CommandError(reply.getErrorCode(), reply.getErrorMessage());
+  }
+
   public static int compare(Age first, Age second) {
     int byTime = Long.compare(first.getTimeMs(), second.getTimeMs());
     return byTime != 0 ? byTime : Long.compare(first.getTieBreak(), second.getTieBreak());

@@ -1,6 +1,7 @@
 package io.engramdb.node.transaction.common;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.DecidedEffects;
@@ -11,11 +12,13 @@ import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Event;
+import io.engramdb.node.transaction.v1.Key;
 import io.engramdb.node.transaction.v1.Writes;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +42,7 @@ public final class TransactionLog {
 
   /** Only while LEADING. */
   public void write(Change.Builder change) {
-    effects.apply(changeOf(change), List.of(), Provenance.METADATA);
+    changeShard(() -> effects.apply(changeOf(change), List.of(), Provenance.METADATA));
   }
 
   /**
@@ -49,6 +52,20 @@ public final class TransactionLog {
    * @return false if the shard must rebuild its memory instead, and nothing is logged
    */
   public boolean commit(Change.@Nullable Builder change, AttemptId id, Writes writes) {
+    return changeShard(() -> apply(change, id, writes));
+  }
+
+  /** After an exception in such work, memory and log may differ, so the member must end. */
+  private boolean changeShard(BooleanSupplier work) {
+    Invariant.check(host.isLeading(), "only the primary logs a transaction");
+    try {
+      return work.getAsBoolean();
+    } catch (RuntimeException fault) {
+      throw new AssertionError("a record of a transaction was left incomplete", fault);
+    }
+  }
+
+  private boolean apply(Change.@Nullable Builder change, AttemptId id, Writes writes) {
     if (change == null) {
       JoinedSlots.log(shard);
     }
@@ -75,7 +92,29 @@ public final class TransactionLog {
     shard.runEnded();
   }
 
+  /** Only a primary checks these rules, so that no stored log can keep a member from starting. */
+  private void checkRules(Change.Builder change) {
+    for (Key key : change.getPrepare().getKeysList()) {
+      Invariant.check(!records.isPrepared(Messages.keyOf(key)), "a key is in two prepares");
+    }
+    if (change.hasResolved()) {
+      Invariant.check(records.prepares().containsKey(change.getResolved()), "a prepare ends twice");
+    }
+    AttemptId decided = change.getDecision().getId();
+    if (change.hasDecision() && !records.decisions().containsKey(decided)) {
+      Invariant.check(
+          decided.getEpoch() == shard.epoch(),
+          "an attempt of epoch %d is decided in epoch %d",
+          decided.getEpoch(),
+          shard.epoch());
+      Invariant.check(
+          change.getDependenciesCount() == change.getDecision().getParticipantsCount(),
+          "a decision lacks a vote");
+    }
+  }
+
   private StateChange changeOf(Change.Builder change) {
+    checkRules(change);
     return StateChange.of(records, change.build().toByteArray());
   }
 

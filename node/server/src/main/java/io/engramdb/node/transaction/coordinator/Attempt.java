@@ -1,6 +1,6 @@
 package io.engramdb.node.transaction.coordinator;
 
-import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.engine.DatabaseKey;
@@ -16,11 +16,9 @@ import io.engramdb.node.transaction.v1.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -37,31 +35,20 @@ public final class Attempt {
   final Calls calls;
 
   /** Completes when the attempt has committed everywhere, or with the reason why it has not. */
-  public final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
 
-  /** All its commands have run. */
-  boolean voting;
-
-  /** From here on it may commit, so only the protocol ends it. */
-  boolean irrevocable;
-
-  /** The participant whose silence has ended it. */
-  @Nullable Channel unanswered;
-
-  /** The script that runs on a worker now. */
-  public @Nullable RunningScript script;
-
-  /** How many steps of its scripts have changed something. */
-  public long scriptWrites;
-
-  /** The keys that its scripts have declared so far. */
-  public final Set<DatabaseKey> scriptKeys = new HashSet<>();
+  public final AttemptScripts scripts = new AttemptScripts();
 
   private final Host host;
   private final Map<String, SlotSet> owners;
   private final Map<String, Channel> channels = new TreeMap<>();
   private final ArrayDeque<Runnable> commands = new ArrayDeque<>();
+  private AttemptState state = AttemptState.EXECUTING;
+  private @Nullable Channel unanswered;
+
+  /** Whether a command is running for which the later ones wait. */
   private boolean exclusive;
+
   private long heldBytes;
 
   Attempt(Host host, Calls calls, AttemptId id, Age age, boolean locks) {
@@ -83,7 +70,37 @@ public final class Attempt {
   }
 
   public boolean isOver() {
-    return outcome.isDone();
+    return state.isFinal();
+  }
+
+  AttemptState state() {
+    return state;
+  }
+
+  public CompletableFuture<@Nullable Void> outcome() {
+    return outcome.copy();
+  }
+
+  /** The participant whose silence has ended it. */
+  @Nullable Channel unanswered() {
+    return unanswered;
+  }
+
+  /** Enters any state but ABORTED, which needs a reason. */
+  void enter(AttemptState next) {
+    transitionTo(next);
+    if (next == AttemptState.IN_DOUBT) {
+      outcome.completeExceptionally(Interruption.UNKNOWN);
+    } else if (next.isFinal()) {
+      outcome.complete(null);
+    }
+  }
+
+  private void transitionTo(AttemptState next) {
+    if (!state.canTransitionTo(next)) {
+      Invariant.check(false, "illegal attempt transition " + state + " -> " + next);
+    }
+    state = next;
   }
 
   /** The shard of a slot. Throws {@link Interruption#RETRY} while the slot changes hands. */
@@ -116,6 +133,10 @@ public final class Attempt {
   public CompletableFuture<Result> run(String shard, Step.Builder step, boolean trial) {
     if (isOver()) {
       throw Interruption.RETRY;
+    }
+    Invariant.check(state == AttemptState.EXECUTING, "a step after the vote has begun");
+    if (scripts.isAdmittedBy(shard)) {
+      step.setCaller(step.getCaller().toBuilder().setAllowsOom(true));
     }
     Channel channel = channels.computeIfAbsent(shard, _ -> new Channel(host, this, shard));
     return channel.add(step.build(), trial);
@@ -165,7 +186,7 @@ public final class Attempt {
               CompletableFuture.completedFuture(command).thenCompose(Supplier::get);
           boolean waits = inSteps && !started.isDone();
           exclusive = waits;
-          var _ = started.whenComplete((value, failure) -> ended(result, value, failure, waits));
+          host.whenDone(started, value -> ended(result, value, waits), this::fail);
         });
     if (commands.size() == 1 && !exclusive) {
       startCommands();
@@ -173,12 +194,7 @@ public final class Attempt {
     return result;
   }
 
-  private <T> void ended(
-      CompletableFuture<T> result, T value, @Nullable Throwable failure, boolean waited) {
-    if (failure != null) {
-      fail(Failures.unwrap(failure));
-      return;
-    }
+  private <T> void ended(CompletableFuture<T> result, T value, boolean waited) {
     result.complete(value);
     if (waited) {
       exclusive = false;
@@ -200,9 +216,20 @@ public final class Attempt {
   }
 
   /** Aborts the attempt, unless it is too late for that. */
-  public void fail(Throwable reason) {
-    if (!irrevocable && outcome.completeExceptionally(reason)) {
-      channels.values().forEach(channel -> channel.fail(reason));
+  public void fail(RuntimeException reason) {
+    if (!state.isCommitting() && !state.isFinal()) {
+      abort(reason);
     }
+  }
+
+  void failForSilenceOf(Channel channel) {
+    unanswered = channel;
+    fail(Interruption.RETRY);
+  }
+
+  void abort(RuntimeException reason) {
+    transitionTo(AttemptState.ABORTED);
+    outcome.completeExceptionally(reason);
+    channels.values().forEach(channel -> channel.fail(reason));
   }
 }

@@ -1,7 +1,7 @@
 package io.engramdb.node.transaction.coordinator;
 
-import io.engramdb.node.command.CommandError;
 import io.engramdb.node.shard.KeyLocks;
+import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Timeouts;
@@ -23,12 +23,12 @@ final class Channel {
   private record Pending(Step step, boolean trial, CompletableFuture<Result> result) {}
 
   final String shard;
-  long ticket;
-  boolean wrote;
 
   private final Host host;
   private final Attempt attempt;
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private long ticket;
+  private boolean wrote;
   private long sequence;
   private boolean busy;
   private long sentMs;
@@ -46,10 +46,25 @@ final class Channel {
     return pending.result();
   }
 
+  long ticket() {
+    return ticket;
+  }
+
+  /** Whether the draft has effects. */
+  boolean wrote() {
+    return wrote;
+  }
+
+  /** Whether every step has its result. */
+  boolean isIdle() {
+    return queue.isEmpty();
+  }
+
   private void sendSoon() {
     if (!busy && !queue.isEmpty()) {
       busy = true;
-      host.scheduler().execute(() -> send(nextSteps(), host.clockMs()));
+      host.scheduler()
+          .execute(() -> Faults.guard(() -> send(nextSteps(), host.clockMs()), attempt::fail));
     }
   }
 
@@ -76,7 +91,8 @@ final class Channel {
     sentMs = host.clockMs();
     host.after(
         attempt.calls.call(shard, request, CALL_TIMEOUT_MS),
-        reply -> received(steps, sinceMs, reply));
+        reply -> received(steps, sinceMs, reply),
+        attempt::fail);
   }
 
   Request.Builder request(Kind kind) {
@@ -97,11 +113,8 @@ final class Channel {
           attempt.fail(KeyLocks.LOCKED);
         }
       }
-      case REFUSED -> attempt.fail(new CommandError(reply.getErrorCode(), reply.getErrorMessage()));
-      case UNKNOWN -> {
-        attempt.unanswered = this;
-        attempt.fail(Interruption.RETRY);
-      }
+      case REFUSED -> attempt.fail(Messages.errorOf(reply));
+      case UNKNOWN -> attempt.failForSilenceOf(this);
       default -> attempt.fail(Interruption.RETRY);
     }
   }
@@ -113,7 +126,7 @@ final class Channel {
     for (int i = 0; i < steps.size(); i++) {
       attempt.hold(reply.getResults(i).getReply().size());
       if (reply.getResults(i).getWrote() && steps.get(i).step().getCaller().getInScript()) {
-        attempt.scriptWrites++;
+        attempt.scripts.wroteOn(shard);
       }
     }
     for (int i = 0; i < steps.size() && !attempt.isOver(); i++) {
@@ -126,17 +139,18 @@ final class Channel {
   void keepAlive() {
     if (!busy && ticket != 0 && host.clockMs() - sentMs >= KEEP_MS) {
       sentMs = host.clockMs();
-      RunningScript script = attempt.script;
+      RunningScript script = attempt.scripts.running();
       host.after(
           attempt.calls.call(shard, request(Kind.KEEP).build(), CALL_TIMEOUT_MS),
           reply -> {
             // Otherwise the next call notices the loss, or a prepare has taken the draft.
             if (reply.getStatus() == Reply.Status.LOST
                 && script != null
-                && script.equals(attempt.script)) {
+                && script.equals(attempt.scripts.running())) {
               attempt.fail(Interruption.RETRY);
             }
-          });
+          },
+          attempt::fail);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.coordinator;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.LocalDraft;
@@ -72,9 +73,11 @@ public final class Decisions {
 
   /** Tells the participants of a failed attempt. One that misses this asks, or times out. */
   void abort(Attempt attempt) {
+    Invariant.check(
+        attempt.state() == AttemptState.ABORTED, "an abort of an attempt that may commit");
     running.remove(attempt.id);
     for (Channel channel : attempt.channels()) {
-      var _ = call(channel, channel.request(Kind.ABORT));
+      host.inBackground(call(channel, channel.request(Kind.ABORT)));
     }
   }
 
@@ -90,14 +93,19 @@ public final class Decisions {
    * @param decided runs when the attempt no longer needs locks on this shard
    */
   void commit(Attempt attempt, boolean delegates, Runnable decided) {
+    attempt.enter(AttemptState.VOTING);
     List<Channel> all = List.copyOf(attempt.channels());
+    Invariant.check(all.stream().allMatch(Channel::isIdle), "a vote before all steps have run");
     List<Channel> others = all.stream().filter(channel -> !isOwn(channel)).toList();
-    if (all.stream().noneMatch(channel -> channel.wrote)) {
-      afterAll(attempt, all, Kind.CONFIRM, _ -> end(attempt, null));
+    if (all.stream().noneMatch(Channel::wrote)) {
+      afterAll(attempt, all, Kind.CONFIRM, _ -> end(attempt, AttemptState.CONFIRMED));
     } else if (delegates && all.size() == 1 && others.size() == 1) {
-      attempt.irrevocable = true;
+      attempt.enter(AttemptState.DELEGATED);
       Channel only = others.getFirst();
-      host.after(call(only, only.request(Kind.COMMIT_ALONE)), reply -> endAlone(attempt, reply));
+      host.after(
+          call(only, only.request(Kind.COMMIT_ALONE)),
+          reply -> endAlone(attempt, reply),
+          _ -> end(attempt, AttemptState.IN_DOUBT));
     } else {
       local.seal(attempt.id);
       afterAll(attempt, others, Kind.PREPARE, votes -> decide(attempt, others, votes, decided));
@@ -115,13 +123,7 @@ public final class Decisions {
     List<CompletableFuture<Reply>> replies =
         channels.stream().map(each -> call(each, each.request(kind).setShared(shared))).toList();
     for (CompletableFuture<Reply> each : replies) {
-      var _ =
-          each.thenAccept(
-              reply -> {
-                if (reply.getStatus() != Status.OK) {
-                  attempt.fail(Interruption.RETRY);
-                }
-              });
+      host.whenDone(each, reply -> countVote(attempt, reply), attempt::fail);
     }
     host.after(
         Attempt.all(replies),
@@ -129,24 +131,28 @@ public final class Decisions {
           if (!attempt.isOver() && all.stream().allMatch(each -> each.getStatus() == Status.OK)) {
             next.accept(all);
           }
-        });
+        },
+        attempt::fail);
+  }
+
+  private static void countVote(Attempt attempt, Reply vote) {
+    if (vote.getStatus() != Status.OK) {
+      attempt.fail(
+          vote.getStatus() == Status.REFUSED ? Messages.errorOf(vote) : Interruption.RETRY);
+    }
   }
 
   private void endAlone(Attempt attempt, Reply reply) {
     switch (reply.getStatus()) {
-      case OK -> end(attempt, null);
-      case LOST -> end(attempt, Interruption.RETRY);
-      default -> end(attempt, Interruption.UNKNOWN);
+      case OK -> end(attempt, AttemptState.COMMITTED);
+      case LOST -> attempt.abort(Interruption.RETRY);
+      default -> end(attempt, AttemptState.IN_DOUBT);
     }
   }
 
-  private void end(Attempt attempt, @Nullable Interruption failure) {
+  private void end(Attempt attempt, AttemptState state) {
     running.remove(attempt.id);
-    if (failure == null) {
-      attempt.outcome.complete(null);
-    } else {
-      attempt.outcome.completeExceptionally(failure);
-    }
+    attempt.enter(state);
   }
 
   /** A shard without slots may be removed, and must then have no decision. */
@@ -166,17 +172,12 @@ public final class Decisions {
       attempt.fail(Interruption.RETRY);
       return;
     }
-    attempt.irrevocable = true;
+    attempt.enter(AttemptState.DECIDED);
     List<String> participants = others.stream().map(channel -> channel.shard).toList();
     host.after(
         log.committed().thenCompose(index -> deliver(attempt.id, participants, index)),
-        delivered -> {
-          if (delivered) {
-            attempt.outcome.complete(null);
-          } else {
-            attempt.outcome.completeExceptionally(Interruption.UNKNOWN);
-          }
-        });
+        delivered -> attempt.enter(delivered ? AttemptState.COMMITTED : AttemptState.IN_DOUBT),
+        _ -> end(attempt, AttemptState.IN_DOUBT));
     decided.run();
   }
 
@@ -184,7 +185,7 @@ public final class Decisions {
   private @Nullable Writes ownWrites(Attempt attempt) {
     for (Channel channel : attempt.channels()) {
       if (isOwn(channel)) {
-        return local.takeWrites(attempt.id, channel.ticket);
+        return local.takeWrites(attempt.id, channel.ticket());
       }
     }
     return Writes.getDefaultInstance();
@@ -240,7 +241,8 @@ public final class Decisions {
             host.scheduler()
                 .schedule(() -> insist(shard, request, untilMs, nextPauseMs, done), pauseMs);
           }
-        });
+        },
+        _ -> done.complete(false));
   }
 
   /** Whether a settlement has taken the shard out of the decision. */
@@ -315,7 +317,10 @@ public final class Decisions {
     for (Decision decision : List.copyOf(records.decisions().values())) {
       AttemptId id = decision.getId();
       if (host.isLeading() && running.add(id)) {
-        var _ = log.confirmed().thenCompose(at -> deliver(id, decision.getParticipantsList(), at));
+        host.whenDone(
+            log.confirmed().thenCompose(at -> deliver(id, decision.getParticipantsList(), at)),
+            _ -> {},
+            _ -> running.remove(id));
       }
     }
   }

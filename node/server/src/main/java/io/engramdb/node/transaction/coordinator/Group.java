@@ -5,22 +5,20 @@ import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.KeyLocks;
+import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Jobs that run as one transaction, in their order, and share its commits. It makes attempts until
  * one commits or its jobs fail.
  */
 final class Group {
-  private static final Logger LOG = LoggerFactory.getLogger(Group.class);
+
   private static final int READS_WITHOUT_LOCKS = 2;
   private static final long MAX_PAUSE_MS = 50;
 
@@ -65,7 +63,20 @@ final class Group {
     return attempt == null ? 0 : attempt.heldBytes();
   }
 
+  /** Makes the next attempt, or ends the group. */
   void start() {
+    Faults.guard(this::startAttempt, this::abandon);
+  }
+
+  private void abandon(RuntimeException reason) {
+    if (attempt != null) {
+      attempt.fail(reason);
+    } else {
+      fail(reason);
+    }
+  }
+
+  private void startAttempt() {
     if (failures > 0 && isPaused()) {
       Stream.concat(jobs.stream(), followers.stream()).forEach(coordinator::renewDeadline);
       renewPatience();
@@ -130,7 +141,8 @@ final class Group {
           absent = answers ? null : awaited;
           renewPatience();
           host.scheduler().schedule(this::start, answers ? 0 : MAX_PAUSE_MS);
-        });
+        },
+        this::fail);
   }
 
   private SlotSet slotsOf(Channel channel) {
@@ -160,11 +172,12 @@ final class Group {
     attempt = current;
     tickedMs = host.clockMs();
     host.after(
-        current.outcome.handle((_, failure) -> Optional.ofNullable(failure)),
-        failure -> ended(current, failure.orElse(null)));
+        current.outcome(),
+        _ -> committed(current),
+        reason -> Faults.guard(() -> failed(current, reason), this::fail));
     List<CompletableFuture<Runnable>> results = new ArrayList<>();
     jobs.forEach(job -> results.add(job.runIn(current)));
-    host.after(Attempt.all(results), all -> commit(current, all));
+    host.after(Attempt.all(results), all -> commit(current, all), current::fail);
   }
 
   private void commit(Attempt current, List<Runnable> all) {
@@ -174,24 +187,28 @@ final class Group {
     }
     if (!current.isOver()) {
       deliveries = all;
-      current.voting = true;
+
       coordinator.decisions.commit(current, takes, () -> coordinator.release(this));
     }
   }
 
-  private void ended(Attempt ended, @Nullable Throwable failure) {
+  private void committed(Attempt ended) {
     attempt = null;
-    if (failure == null) {
-      coordinator.stats.committed(ended, jobs.size());
-      deliveries.forEach(Runnable::run);
-      coordinator.committed(this);
+    coordinator.stats.committed(ended, jobs.size());
+    deliveries.forEach(Runnable::run);
+    coordinator.committed(this);
+  }
+
+  private void failed(Attempt ended, RuntimeException failure) {
+    attempt = null;
+    if (ended.state() != AttemptState.ABORTED) {
+      fail(Interruption.UNKNOWN);
       return;
     }
-    if (!failure.equals(Interruption.UNKNOWN)) {
-      coordinator.decisions.abort(ended);
-    }
-    if (ended.unanswered != null) {
-      standAside(ended.unanswered);
+    coordinator.decisions.abort(ended);
+    Channel silent = ended.unanswered();
+    if (silent != null) {
+      standAside(silent);
     }
     if (failure.equals(Interruption.RETRY)
         || failure.equals(TIMED_OUT)
@@ -208,16 +225,7 @@ final class Group {
     }
   }
 
-  private void fail(Throwable failure) {
-    if (failure instanceof Error error) {
-      throw error;
-    }
-    boolean expected = failure instanceof CommandError || failure instanceof Interruption;
-    if (!expected) {
-      LOG.error("A transaction across shards failed", failure);
-    }
-    Throwable reason =
-        expected ? failure : CommandError.err("internal error, see the server's log");
+  private void fail(RuntimeException reason) {
     jobs.forEach(job -> job.result.completeExceptionally(reason));
     coordinator.ended(this);
   }
@@ -231,13 +239,13 @@ final class Group {
       return;
     }
     superviseScript(current);
-    if (current.irrevocable) {
+    if (current.state().isCommitting()) {
       jobs.stream()
           .filter(this::isOverdue)
           .forEach(job -> job.result.completeExceptionally(Interruption.UNKNOWN));
     } else if (jobs.stream().anyMatch(this::isOverdue)) {
       current.fail(TIMED_OUT);
-    } else if (isSlow() && jobs.size() > 1 && !current.voting) {
+    } else if (isSlow() && jobs.size() > 1 && current.state() == AttemptState.EXECUTING) {
       current.fail(Interruption.DISBAND);
     } else {
       current.channels().forEach(Channel::keepAlive);
@@ -247,7 +255,7 @@ final class Group {
   private void superviseScript(Attempt current) {
     long elapsedMs = host.clockMs() - tickedMs;
     tickedMs += elapsedMs;
-    RunningScript script = current.script;
+    RunningScript script = current.scripts.running();
     if (script == null) {
       return;
     }

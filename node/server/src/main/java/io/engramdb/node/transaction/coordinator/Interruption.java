@@ -1,8 +1,10 @@
 package io.engramdb.node.transaction.coordinator;
 
+import io.engramdb.node.transaction.common.Faults;
+
 /** Ends an attempt or a request for another reason than an error that the client gets. */
 @SuppressWarnings("StaticAssignmentOfThrowable") // It has no stack trace.
-public final class Interruption extends RuntimeException {
+public final class Interruption extends RuntimeException implements Faults.Expected {
   /** The attempt has written nothing, and another may succeed. */
   public static final Interruption RETRY = new Interruption("retry");
 

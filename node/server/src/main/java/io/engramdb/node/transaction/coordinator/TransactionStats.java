@@ -25,7 +25,7 @@ public final class TransactionStats {
 
   void committed(Attempt attempt, int jobs) {
     requests += jobs;
-    commits += attempt.irrevocable ? 1 : 0;
+    commits += attempt.state() == AttemptState.COMMITTED ? 1 : 0;
   }
 
   public void failed(Throwable reason) {

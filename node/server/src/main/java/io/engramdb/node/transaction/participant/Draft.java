@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.participant;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.value.MemberLoan;
 import io.engramdb.node.engine.value.Value;
@@ -62,21 +63,71 @@ final class Draft {
   /** The newest record that has changed one of its keys. */
   long newestSeen;
 
-  long sequence;
-  long usedMs;
-
-  /** The call that waits for a lock or for the shard. */
-  @Nullable DraftCall call;
-
-  /** Its transaction needs no further lock, so an older one waits instead of dropping it. */
-  boolean sealed;
-
-  boolean closed;
+  private DraftState state = DraftState.IDLE;
+  private long sequence;
+  private long usedMs;
+  private @Nullable DraftCall call;
 
   Draft(AttemptId id, long ticket, Age age, boolean locks) {
     this.id = id;
     this.ticket = ticket;
     this.age = age;
     this.locks = locks;
+  }
+
+  boolean isSealed() {
+    return state == DraftState.SEALED;
+  }
+
+  boolean isClosed() {
+    return state == DraftState.CLOSED;
+  }
+
+  /** The call that waits for a lock or for the shard. */
+  @Nullable DraftCall call() {
+    return call;
+  }
+
+  /** Whether the call with this number is the next, and no duplicate. */
+  boolean expects(long callNumber) {
+    return state == DraftState.IDLE && callNumber == sequence + 1;
+  }
+
+  void beginCall(DraftCall next) {
+    enter(DraftState.IN_CALL);
+    sequence++;
+    call = next;
+  }
+
+  void endCall(long clockMs) {
+    enter(DraftState.IDLE);
+    call = null;
+    used(clockMs);
+  }
+
+  /** The coordinator has shown that it still runs. */
+  void used(long clockMs) {
+    usedMs = clockMs;
+  }
+
+  long usedMs() {
+    return usedMs;
+  }
+
+  void seal() {
+    enter(DraftState.SEALED);
+  }
+
+  /** Only {@link LockTable} calls this. */
+  void close() {
+    enter(DraftState.CLOSED);
+    call = null;
+  }
+
+  private void enter(DraftState next) {
+    if (!state.canTransitionTo(next)) {
+      Invariant.check(false, "illegal draft transition " + state + " -> " + next);
+    }
+    state = next;
   }
 }

@@ -10,6 +10,7 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardTier;
+import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.LocalDraft;
 import io.engramdb.node.transaction.common.Messages;
@@ -30,15 +31,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A participant's first phase: takes the locks that a call needs, and runs it on its draft. An
  * older transaction drops a younger one's draft, and a younger one waits, so none can deadlock.
  */
 public final class Drafts implements LocalDraft {
-  private static final Logger LOG = LoggerFactory.getLogger(Drafts.class);
 
   /** A pause ends before the requests that it holds give up. */
   private static final long MAX_PAUSE_MS = Timeouts.LOCK_WAIT_MS - 1_000;
@@ -96,22 +94,20 @@ public final class Drafts implements LocalDraft {
     }
     if (draft == null
         || (request.getTicket() != 0 && request.getTicket() != draft.ticket)
-        || execute.getSequence() != draft.sequence + 1
-        || draft.call != null) {
+        || !draft.expects(execute.getSequence())) {
       return CompletableFuture.completedFuture(Messages.reply(Status.LOST));
     }
-    draft.sequence++;
-    draft.usedMs = host.clockMs();
+
     DraftCall call;
     try {
       call =
           new DraftCall(
-              execute.getStepsList(), execute.getTrial(), shard.commandTable(), draft.usedMs);
+              execute.getStepsList(), execute.getTrial(), shard.commandTable(), host.clockMs());
     } catch (CommandError unknown) {
       table.close(draft);
       return CompletableFuture.completedFuture(Messages.refusal(unknown));
     }
-    draft.call = call;
+    draft.beginCall(call);
     waiting.add(draft);
     if (grantsScheduled == 0) {
       advance(draft);
@@ -145,7 +141,7 @@ public final class Drafts implements LocalDraft {
   public void seal(AttemptId id) {
     Draft draft = table.find(id);
     if (draft != null) {
-      draft.sealed = true;
+      draft.seal();
     }
   }
 
@@ -164,8 +160,8 @@ public final class Drafts implements LocalDraft {
   }
 
   private void advance(Draft draft) {
-    DraftCall call = draft.call;
-    if (draft.closed || call == null) {
+    DraftCall call = draft.call();
+    if (call == null) {
       waiting.remove(draft);
       return;
     }
@@ -184,27 +180,25 @@ public final class Drafts implements LocalDraft {
       answer(draft, call, replyTo(failure).toBuilder());
       table.close(draft);
     }
-    if (draft.closed) {
+    if (draft.isClosed()) {
       waiting.remove(draft);
     }
   }
 
   private static Reply replyTo(RuntimeException failure) {
-    return switch (failure) {
-      case CommandError error -> Messages.refusal(error);
-
-      case ColdReadException _ -> Messages.reply(Status.LOST);
-      default -> {
-        LOG.error("A step of a transaction failed", failure);
-        yield Messages.refusal(CommandError.err("internal error, see the server's log"));
-      }
-    };
+    return !(failure instanceof ColdReadException)
+            && Faults.reasonFor(failure) instanceof CommandError error
+        ? Messages.refusal(error)
+        : Messages.reply(Status.LOST);
   }
 
   private void answer(Draft draft, DraftCall call, Reply.Builder reply) {
     waiting.remove(draft);
-    draft.call = null;
-    draft.usedMs = host.clockMs();
+    // A draft that was dropped meanwhile has answered that it is lost.
+    if (draft.isClosed()) {
+      return;
+    }
+    draft.endCall(host.clockMs());
     call.reply.complete(reply.setTicket(draft.ticket).build());
   }
 
@@ -235,7 +229,7 @@ public final class Drafts implements LocalDraft {
         return false;
       }
     } while (runner.followLinks(draft, call));
-    return !draft.closed;
+    return !draft.isClosed();
   }
 
   /**
@@ -271,7 +265,7 @@ public final class Drafts implements LocalDraft {
     }
     for (DatabaseKey key : call.keys) {
       runner.expire(key);
-      if (draft.closed || isTaken(draft, key)) {
+      if (draft.isClosed() || isTaken(draft, key)) {
         call.blocker = key;
         return false;
       }
@@ -288,7 +282,7 @@ public final class Drafts implements LocalDraft {
   private boolean isTaken(Draft draft, DatabaseKey key) {
     Draft holder = draft.locks ? table.holderOf(key) : null;
     return records.isPrepared(key)
-        || (holder != null && (holder.sealed || Draft.OLDEST_FIRST.compare(holder, draft) < 0));
+        || (holder != null && (holder.isSealed() || Draft.OLDEST_FIRST.compare(holder, draft) < 0));
   }
 
   private boolean awaitsValues(Draft draft, DraftCall call) {
@@ -346,12 +340,12 @@ public final class Drafts implements LocalDraft {
   public void tick() {
     long nowMs = host.clockMs();
     for (Draft draft : List.copyOf(table.drafts())) {
-      DraftCall call = draft.call;
+      DraftCall call = draft.call();
       if (call != null) {
         if (nowMs - call.arrivedMs > Timeouts.CALL_WAIT_MS) {
           answer(draft, call, Reply.newBuilder().setStatus(Status.WAITING));
         }
-      } else if (nowMs - draft.usedMs > SILENCE_MS) {
+      } else if (nowMs - draft.usedMs() > SILENCE_MS) {
         table.close(draft);
       }
     }

@@ -91,7 +91,7 @@ public final class LockTable implements KeyChangeListener {
   }
 
   void charge(Draft draft, long bytes) {
-    if (!draft.closed) {
+    if (!draft.isClosed()) {
       draft.heapBytes += bytes;
       heapBytes += bytes;
     }
@@ -99,10 +99,11 @@ public final class LockTable implements KeyChangeListener {
 
   /** Removes a draft and its locks. A call that waits for it learns that it is lost. */
   void close(Draft draft) {
-    if (draft.closed) {
+    if (draft.isClosed()) {
       return;
     }
-    draft.closed = true;
+    DraftCall call = draft.call();
+    draft.close();
     drafts.remove(draft.id);
     heapBytes -= draft.heapBytes;
     for (DatabaseKey key : draft.keys) {
@@ -113,7 +114,7 @@ public final class LockTable implements KeyChangeListener {
         locks.remove(key);
       }
     }
-    DraftCall call = draft.call;
+
     if (call != null) {
       host.scheduler().execute(() -> call.reply.complete(Messages.reply(Status.LOST)));
     }

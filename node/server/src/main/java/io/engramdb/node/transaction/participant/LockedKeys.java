@@ -166,7 +166,7 @@ public final class LockedKeys implements KeyLocks {
     if (records.isPrepared(key)) {
       conflict.add(true);
     } else if (holder != null) {
-      conflict.add(holder.sealed);
+      conflict.add(holder.isSealed());
     }
   }
 

@@ -50,7 +50,7 @@ public final class Participant {
   public CompletableFuture<Reply> keep(AttemptId id, long ticket) {
     Draft draft = drafts.find(id, ticket);
     if (draft != null) {
-      draft.usedMs = host.clockMs();
+      draft.used(host.clockMs());
     }
     return answer(draft == null ? Status.LOST : Status.OK);
   }
@@ -106,7 +106,8 @@ public final class Participant {
       return apply(id, decisionIndex);
     }
     CompletableFuture<Reply> reply = new CompletableFuture<>();
-    Runnable apply = () -> host.after(apply(id, decisionIndex), reply::complete);
+    Runnable apply =
+        () -> host.after(apply(id, decisionIndex), reply::complete, reply::completeExceptionally);
     if (!tier.awaitsValues(prepare.getKeysList().stream().map(Messages::keyOf).toList(), apply)) {
       apply.run();
     }
@@ -153,7 +154,7 @@ public final class Participant {
 
   private void ask(AttemptId id) {
     if (host.shards().isRemoved(id.getShard())) {
-      var _ = abort(id);
+      host.inBackground(abort(id));
       return;
     }
     askAtMs.put(id, Long.MAX_VALUE);
@@ -166,10 +167,11 @@ public final class Participant {
         reply -> {
           askAtMs.remove(id);
           if (reply.getStatus() == Status.OK) {
-            var _ = commit(id, reply.getIndex());
+            host.inBackground(commit(id, reply.getIndex()));
           } else if (reply.getStatus() == Status.LOST) {
-            var _ = abort(id);
+            host.inBackground(abort(id));
           }
-        });
+        },
+        _ -> askAtMs.remove(id));
   }
 }

@@ -55,6 +55,7 @@ public final class Receipts {
       forget(receipts);
       return;
     }
+    // After a failure, the next tick asks again.
     host.after(
         listDecisions(coordinator).exceptionally(_ -> Messages.reply(Reply.Status.UNKNOWN)),
         reply -> {
@@ -62,7 +63,8 @@ public final class Receipts {
             Set<AttemptId> open = new HashSet<>(reply.getDecisionsList());
             forget(receipts.stream().filter(id -> !open.contains(id)).toList());
           }
-        });
+        },
+        _ -> {});
   }
 
   /** Fails unless a node of that shard answers. */

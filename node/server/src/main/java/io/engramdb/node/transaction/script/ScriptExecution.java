@@ -1,7 +1,5 @@
 package io.engramdb.node.transaction.script;
 
-import io.engramdb.node.base.Failures;
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.script.PortableScript;
 import io.engramdb.node.script.ScriptHost;
@@ -50,8 +48,8 @@ final class ScriptExecution implements RunningScript {
   /** A worker has taken it. */
   void started() {
     startedMs = host.clockMs();
-    attempt.script = this;
-    var _ = attempt.outcome.whenComplete((_, _) -> port.cancel());
+    attempt.scripts.started(this);
+    host.whenDone(attempt.outcome(), _ -> {}, _ -> port.cancel());
   }
 
   /** Does work for the waiting worker. A failure aborts the attempt, which wakes the worker. */
@@ -60,25 +58,18 @@ final class ScriptExecution implements RunningScript {
       return;
     }
     callSinceMs = host.clockMs();
-    var _ =
-        CompletableFuture.completedFuture(steps)
-            .thenCompose(work)
-            .whenComplete(
-                (value, failure) -> {
-                  callSinceMs = NO_CALL;
-                  if (failure == null) {
-                    result.complete(value);
-                  } else {
-                    Throwable cause = Failures.unwrap(failure);
-                    attempt.fail(
-                        cause instanceof MemoryBudget.Exceeded ? CommandError.DOES_NOT_FIT : cause);
-                  }
-                });
+    host.whenDone(
+        CompletableFuture.completedFuture(steps).thenCompose(work),
+        value -> {
+          callSinceMs = NO_CALL;
+          result.complete(value);
+        },
+        attempt::fail);
   }
 
   /** The script has returned this reply. */
   void ended(byte[] reply) {
-    attempt.script = null;
+    attempt.scripts.ended();
     CommandError limit = port.exceededLimit;
     if (port.isAborted()) {
       attempt.fail(Interruption.NOT_RUN);

@@ -42,7 +42,7 @@ final class ScriptSteps {
   private final Invocation script;
   private final Function<Invocation, CompletableFuture<Answer>> crossings;
   private final boolean allowsOom;
-  private final long writesBefore;
+
   private int database;
 
   /** The reply of TIME, which stands still within a script. */
@@ -61,12 +61,12 @@ final class ScriptSteps {
     this.allowsOom = allowsOom;
     host = tools.host();
     journal = new ScriptJournal(host, attempt, script);
-    writesBefore = attempt.scriptWrites;
+
     database = script.database();
   }
 
   private long writes() {
-    return attempt.scriptWrites - writesBefore;
+    return attempt.scripts.writes();
   }
 
   boolean permits(CommandSpec spec, Args args) {
@@ -84,7 +84,7 @@ final class ScriptSteps {
         script.caller().toBuilder()
             .setProtocol(protocol)
             .setInScript(true)
-            .setAllowsOom(allowsOom || writes() > 0)
+            .setAllowsOom(allowsOom)
             .build();
     Invocation call = new Invocation(spec, args, database, caller, script.client(), false);
     CompletableFuture<byte[]> reply =

@@ -5,6 +5,7 @@ import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.script.WorkerInterpreter;
 import io.engramdb.node.session.ReplyWriters;
+import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +63,7 @@ final class ScriptWorker {
               .execute(
                   () -> {
                     execution = null;
-                    end.run();
+                    Faults.guard(end, assigned.attempt::fail);
                     whenIdle.run();
                   });
         });
@@ -78,7 +79,7 @@ final class ScriptWorker {
       buffer.release();
       return () -> assigned.ended(reply);
     } catch (RuntimeException | Error fault) {
-      return () -> assigned.attempt.fail(fault);
+      return () -> assigned.attempt.fail(Faults.reasonFor(fault));
     }
   }
 

@@ -72,7 +72,7 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
       Invocation command,
       Function<Invocation, CompletableFuture<Answer>> crossings) {
     List<DatabaseKey> keys =
-        command.keys().stream().map(Use::key).filter(attempt.scriptKeys::add).toList();
+        command.keys().stream().map(Use::key).filter(attempt.scripts::declare).toList();
     return attempt
         .lock(keys, command.caller())
         .thenCompose(_ -> afterScriptsCommit(start(attempt, command, crossings)));
