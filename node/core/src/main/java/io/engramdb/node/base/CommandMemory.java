@@ -23,6 +23,7 @@ public final class CommandMemory {
   private @Nullable BooleanSupplier hasChanged;
 
   private boolean mayReclaim;
+  private @Nullable Runnable onShortage;
   private @Nullable Exceeded refusal;
   private long largestBytes;
   private boolean overdrawn;
@@ -67,6 +68,11 @@ public final class CommandMemory {
   public void end() {
     hasChanged = null;
     reservedBytes = 0;
+  }
+
+  /** Sets what frees optional memory before others must yield or the command is refused. */
+  public void onShortage(@Nullable Runnable release) {
+    onShortage = release;
   }
 
   /**
@@ -201,6 +207,9 @@ public final class CommandMemory {
       return false;
     }
     uncheckedBytes = 0;
+    if (onShortage != null && bytes > budget.availableBytes()) {
+      onShortage.run();
+    }
     return true;
   }
 

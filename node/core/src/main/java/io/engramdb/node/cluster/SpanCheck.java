@@ -47,6 +47,8 @@ public final class SpanCheck implements AdmissionCheck {
     if (!client.viaEndpoint) {
       return refusal;
     }
+    client.scriptMayLeave =
+        (spec.isExec() ? client.transaction.runsScripts() : spec.runsScript()) && isActive();
     if (client.transaction.open) {
       return refuseInTransaction(spec, args, client, refusal);
     }
@@ -163,6 +165,14 @@ public final class SpanCheck implements AdmissionCheck {
     if (client.spansShards && (spec.usesDatabase() || spec.isSelect())) {
       return mayCross(spec, args, client.database) ? null : CommandError.CROSS_SLOT;
     }
-    return slots.refuseInScript(spec, args, client);
+    CommandError refusal = slots.refuseInScript(spec, args, client);
+    boolean spans = refusal == null ? spec.mayLeaveSlot() : isCrossSlot(refusal);
+    if (!client.scriptMayLeave
+        || !spans
+        || !spec.usesDatabase()
+        || !mayCross(spec, args, client.database)) {
+      return refusal;
+    }
+    return needsCoordinator(spec, args, client.database) ? CommandError.CROSS_SLOT : null;
   }
 }

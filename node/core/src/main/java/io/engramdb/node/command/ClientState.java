@@ -81,6 +81,14 @@ public final class ClientState {
   /** The current request runs as a transaction across shards. */
   public boolean spansShards;
 
+  /**
+   * The current request runs a script in place, and starts again across shards if that needs to.
+   */
+  public boolean scriptMayLeave;
+
+  /** Set while the current request has been undone, and is to be submitted again. */
+  public @Nullable LockedCall lockedCall;
+
   /** The current request has waited too long for a locked key, and is refused. */
   public boolean lockedOut;
 

@@ -56,6 +56,11 @@ public interface ScriptPort {
     return null;
   }
 
+  /** Aborts the script so that its request starts again across shards, or returns false. */
+  default boolean leaveShard() {
+    return false;
+  }
+
   /** A command that the script called was refused. */
   void rejected(@Nullable CommandSpec spec, CommandError error);
 

@@ -130,6 +130,18 @@ public final class TransactionState {
     return runsScripts;
   }
 
+  /** Whether the queued commands change only keys, so that they can be undone and run again. */
+  public boolean isRepeatable() {
+    return queue.stream().map(Queued::spec).allMatch(TransactionState::changesOnlyKeys);
+  }
+
+  private static boolean changesOnlyKeys(CommandSpec spec) {
+    return spec.usesDatabase()
+        || spec.isSelect()
+        || spec.has(CommandFlag.PUBLISHES)
+        || (spec.isFast() && !spec.isWrite() && !spec.routing().policy().changesConnection());
+  }
+
   /** Whether a SELECT is queued. */
   public boolean selects() {
     return selects;

@@ -188,6 +188,7 @@ final class ColdTable {
     if (record == null) {
       return false;
     }
+    database.releasing(entry);
     count(entry, -1);
     keys.objectBytes -= entry.objectBytes();
     int sizeBin = entry.sizeBin();

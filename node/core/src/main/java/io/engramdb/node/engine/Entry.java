@@ -270,7 +270,7 @@ public final class Entry {
     return object() instanceof ColdHash cold ? cold.fieldCount : ((HashValue) value()).fullSize();
   }
 
-  private @Nullable Object object() {
+  @Nullable Object object() {
     long at = address();
     return records().hasObject(at) ? records().object(at) : null;
   }

@@ -380,6 +380,7 @@ public final class Keyspace {
     owner.stats().expiredFields += names.size();
     owner.observer().fieldsExpired(index, entry.key(), names, false);
     changing(entry);
+    editing(hash);
     boolean isWeighed = !edited.contains(entry);
     if (isWeighed) {
       keys.discharge(entry);
@@ -432,6 +433,22 @@ public final class Keyspace {
     if (walk != null && entry.mark() != owner.mark) {
       walk.saveFirst(keys, entry);
     }
+    if (owner.undoLog != null) {
+      owner.undoLog.changing(this, entry);
+    }
+  }
+
+  private void editing(@Nullable Object value) {
+    if (owner.undoLog != null) {
+      owner.undoLog.editing(value);
+    }
+  }
+
+  /** The entry is about to lose its object. */
+  void releasing(Entry entry) {
+    if (owner.undoLog != null) {
+      owner.undoLog.releasing(entry);
+    }
   }
 
   /** The table of keys as it is now; a snapshot goes on with it whatever becomes of it here. */
@@ -461,6 +478,9 @@ public final class Keyspace {
     owner.markUsed(index);
     keys.add(entry, mayGrow());
     entry.keepOpen(value);
+    if (owner.undoLog != null) {
+      owner.undoLog.added(index, entry);
+    }
     owner.observer().added(index, entry);
     changing(entry);
     owner.observer().ready(index, entry);
@@ -528,6 +548,7 @@ public final class Keyspace {
   /** Exchanges the value of a present key; its expiry stays. */
   public void replace(Entry entry, Value value) {
     changing(entry);
+    releasing(entry);
     keys.valueIndexes.remove(entry);
     noteEdit(entry);
     forgetFields(entry);
@@ -546,6 +567,7 @@ public final class Keyspace {
     Invariant.check(!entry.isPlainString(), "a string must be given to whoever edits it");
     changing(entry);
     owner.modules().beforeEdit(entry);
+    editing(entry.object());
     noteEdit(entry);
   }
 
@@ -560,6 +582,7 @@ public final class Keyspace {
     if (owner.isKept(string.array())) {
       string.leaveArray();
     }
+    editing(string);
     entry.openString(string);
   }
 
@@ -586,10 +609,14 @@ public final class Keyspace {
       return;
     }
     byte[] present = entry.longString();
-    if (present != null && present.length == length && !owner.isKept(present)) {
+    if (present != null
+        && present.length == length
+        && !owner.isKept(present)
+        && (owner.undoLog == null || !owner.undoLog.retains(present))) {
       noteOverwrite(entry);
       System.arraycopy(source, offset, present, 0, length);
     } else {
+      releasing(entry);
       keys.valueIndexes.remove(entry);
       noteEdit(entry);
       entry.setString(source, offset, length);
@@ -609,6 +636,7 @@ public final class Keyspace {
     Invariant.check(!entry.isCold(), "an edit of a value that was not loaded");
     saveFirst(entry);
     owner.observer().changingUnwatched(index, entry);
+    editing(entry.object());
     noteEdit(entry);
   }
 
@@ -703,6 +731,11 @@ public final class Keyspace {
   /** Removes a present key. */
   public void remove(Entry entry) {
     changing(entry);
+    releasing(entry);
+    if (owner.undoLog != null && entry.object() instanceof LinkedValue linked) {
+      // MOVE changes its links after the removal.
+      editing(linked);
+    }
     owner.observer().removing(index, entry);
     owner.observer().ready(index, entry);
     owner.changeCount++;
@@ -765,6 +798,9 @@ public final class Keyspace {
    */
   public int clear() {
     int count = keys.size();
+    if (owner.undoLog != null) {
+      keys.forEach(this::saveBeforeFlush);
+    }
     owner.observer().changingAll(index);
     // Clients can empty a further database that is arriving only together with database 0.
     owner.losses += index == 0 ? 1 : 0;
@@ -776,6 +812,14 @@ public final class Keyspace {
       owner.changeCount++;
     }
     return count;
+  }
+
+  private void saveBeforeFlush(Entry entry) {
+    // A lack of memory can end the log at any key.
+    if (owner.undoLog != null) {
+      saveFirst(entry);
+      releasing(entry);
+    }
   }
 
   // --- whole-database reads

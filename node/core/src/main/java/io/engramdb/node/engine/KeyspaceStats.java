@@ -20,6 +20,19 @@ public final class KeyspaceStats {
   /** Large values that UNLINK has removed, and keys that went by FLUSHALL ASYNC. */
   public long lazilyFreed;
 
+  /** Returns what sets the counters back to their present values. */
+  Runnable save() {
+    long[] saved = {hits, misses, expiredKeys, expiredFields, evictedKeys, lazilyFreed};
+    return () -> {
+      hits = saved[0];
+      misses = saved[1];
+      expiredKeys = saved[2];
+      expiredFields = saved[3];
+      evictedKeys = saved[4];
+      lazilyFreed = saved[5];
+    };
+  }
+
   /** CONFIG RESETSTAT. */
   public void reset() {
     hits = 0;

@@ -50,6 +50,9 @@ public final class Keyspaces {
   /** The running snapshot, or null. */
   @Nullable SnapshotWalk walk;
 
+  /** Null unless the running batch may be undone. */
+  @Nullable UndoLog undoLog;
+
   /** Arrays of strings that somebody reads for longer than a command; few and large. */
   private final Map<byte[], Boolean> keptStrings = new WeakHashMap<>();
 

@@ -25,4 +25,8 @@ public final class WriteCounter {
   public long total() {
     return total;
   }
+
+  void resetTo(long earlierTotal) {
+    total = earlierTotal;
+  }
 }

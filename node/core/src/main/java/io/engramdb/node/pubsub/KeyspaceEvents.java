@@ -115,6 +115,13 @@ final class KeyspaceEvents implements KeyChangeListener {
     looksOnly = spec.events().shape() == Shape.NO_MISSES;
   }
 
+  @Override
+  public void tentativeEnds(boolean undone) {
+    if (undone) {
+      noted.clear();
+    }
+  }
+
   private Changes note(int database, byte[] key) {
     if (loading.getAsBoolean()) {
       return new Changes();

@@ -10,6 +10,7 @@ import io.engramdb.node.shard.MessageOutlet;
 import io.engramdb.node.shard.Shard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Collects the messages that the running command, transaction or script sends to other clients.
@@ -157,6 +158,24 @@ final class Outbox implements MessageOutlet, CommitWaiter {
       // The tracking table has already forgotten the readers of any dropped invalidation.
       loss.run();
     }
+  }
+
+  @Override
+  public Runnable savepoint() {
+    int local = receivers.size();
+    int early = earlyReceivers.size();
+    int remote = relayed.size();
+    return () -> {
+      truncate(receivers, local);
+      truncate(messages, local);
+      truncate(earlyReceivers, early);
+      truncate(earlyMessages, early);
+      truncate(relayed, remote);
+    };
+  }
+
+  private static void truncate(List<?> list, int size) {
+    list.subList(size, list.size()).clear();
   }
 
   private void depart() {

@@ -70,6 +70,9 @@ final class TrackingTable implements KeyChangeListener {
   /** Keys to broadcast when the run is over, with the number of the client that changed each. */
   private final Map<Bytes, Long> pending = new LinkedHashMap<>();
 
+  /** The registrations that tentative changes have removed; null if an undo cannot restore them. */
+  private @Nullable List<Map.Entry<Bytes, Set<Long>>> removed;
+
   private long maxKeys;
   private long currentId;
   private boolean inCommand;
@@ -151,6 +154,7 @@ final class TrackingTable implements KeyChangeListener {
     }
     if (tracking.isEmpty()) {
       // From here on nobody tells of changes: what is remembered would be of no use later.
+      removed = null;
       readers.clear();
       keyBytes = 0;
       metrics.trackedItems = 0;
@@ -257,6 +261,27 @@ final class TrackingTable implements KeyChangeListener {
     keyspaces.database(database).linkedKeys(entry).forEach(this::invalidate);
   }
 
+  @Override
+  public void tentativeBegins() {
+    broadcast();
+    removed = new ArrayList<>();
+  }
+
+  @Override
+  public void tentativeEnds(boolean undone) {
+    if (undone && removed == null) {
+      invalidateAll();
+    } else if (undone && removed != null) {
+      for (Map.Entry<Bytes, Set<Long>> each : removed) {
+        Set<Long> ids = readers.computeIfAbsent(each.getKey(), this::newReaders);
+        each.getValue().forEach(id -> metrics.trackedItems += ids.add(id) ? 1 : 0);
+      }
+      pending.clear();
+      count();
+    }
+    removed = null;
+  }
+
   private void invalidate(byte[] key) {
     Bytes name = Bytes.wrap(key);
     invalidateReaders(name, true);
@@ -270,6 +295,9 @@ final class TrackingTable implements KeyChangeListener {
     Set<Long> ids = readers.remove(key);
     if (ids == null) {
       return;
+    }
+    if (removed != null) {
+      removed.add(Map.entry(key, ids));
     }
     metrics.trackedItems -= ids.size();
     keyBytes -= ConnectedClient.nameBytes(key);
@@ -311,6 +339,7 @@ final class TrackingTable implements KeyChangeListener {
 
   /** Everything that anybody has cached is worth nothing any more. */
   void invalidateAll() {
+    removed = null;
     readers.clear();
     keyBytes = 0;
     metrics.trackedItems = 0;
@@ -326,6 +355,7 @@ final class TrackingTable implements KeyChangeListener {
   }
 
   void invalidateAll(ConnectedClient client) {
+    removed = null;
     TrackingState state = client.state().tracking;
     if (state != null) {
       send(client, state, new Invalidation(null));

@@ -192,10 +192,17 @@ final class RedisApi extends LuaLibrary {
       @Nullable CommandSpec spec,
       CommandError error,
       boolean raises) {
+    if ((needsOtherShard(error) || error.equals(ClusterDatabases.OTHER_SHARD))
+        && lua.limits().stopReason() == null
+        && present.port.leaveShard()) {
+      lua.limits().stop(error);
+      return 0;
+    }
     present.port.rejected(spec, error);
     if (present.context.client().viaEndpoint && needsOtherShard(error)) {
       // A script for a standalone server would catch this error and report a partial result.
-      present.leftShard = lua.limits().stopReason() == null;
+      present.leftShard =
+          lua.limits().stopReason() == null && present.context.keyspaces().hasSlots();
       boolean advises =
           (error.equals(CROSS_SLOT) || error.equals(FOREIGN_SLOT))
               && present.context.offersDatabases();

@@ -49,7 +49,7 @@ final class ScriptRun {
   /** A write command has recorded effects; removals of expired keys by reads do not count. */
   boolean changedData;
 
-  /** It was stopped because it needs another shard. As after an error, its writes stay. */
+  /** It needs another shard, and cannot run across shards. As after an error, its writes stay. */
   boolean leftShard;
 
   /** Slot of the keys so far, in cluster mode. */

@@ -442,6 +442,15 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
       return;
     }
     memoryWait = null;
+    if (closed) {
+      // An undone transaction has got its watches back.
+      executor.end(client);
+    }
+    if (outcome.metLock) {
+      waitReason = WaitReason.HELD_KEYS;
+      shard.resumeSoon(this);
+      return;
+    }
     DeferredReply deferred = outcome.deferred;
     if (deferred != null) {
       if (outcome.alwaysSync) {

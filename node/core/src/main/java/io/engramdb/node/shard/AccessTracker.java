@@ -1,10 +1,12 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.Keyspaces;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ final class AccessTracker implements KeyspaceObserver {
   private @Nullable UsedKeys usedKeys;
   private boolean commandWrites;
 
+  /** Ends the tentative changes before one that no undo log records; null outside them. */
+  private @Nullable Runnable beforeStateChange;
+
   AccessTracker(Keyspaces keyspaces, DirtyKeys dirty, WatchedKeys watched, BlockedClients blocked) {
     this.keyspaces = keyspaces;
     this.blocked = blocked;
@@ -58,6 +63,25 @@ final class AccessTracker implements KeyspaceObserver {
   /** On a replica: changes come from committed records, nothing is dirty. */
   void follow() {
     pipeline = null;
+  }
+
+  void tentativeBegins(Runnable keep) {
+    beforeStateChange = keep;
+    watched.tentativeBegins();
+    changes.tentativeBegins();
+  }
+
+  void tentativeEnds(boolean undone) {
+    beforeStateChange = null;
+    watched.tentativeEnds(undone);
+    changes.tentativeEnds(undone);
+  }
+
+  /** The effects on these keys have left the open record, which may now never be sent. */
+  void effectsDropped(Set<DatabaseKey> keys) {
+    if (pipeline != null) {
+      dirty.lowerTo(pipeline.newestSequence(), keys);
+    }
   }
 
   /** Forgets what the last command looked at. */
@@ -233,11 +257,14 @@ final class AccessTracker implements KeyspaceObserver {
 
   @Override
   public void scriptsChanging() {
-    markDirty(0, SCRIPTS);
+    stateChanging(SCRIPTS);
   }
 
   @Override
   public void stateChanging(int hash) {
+    if (beforeStateChange != null) {
+      beforeStateChange.run();
+    }
     markDirty(0, hash);
   }
 

@@ -10,10 +10,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The command, transaction or script that is executing, and the means to abort it half way.
  *
- * <p>An aborted batch logs none of its writes and sends none of their messages. The engine has no
- * undo, so if the batch has changed memory, the shard enters {@link ShardState#ROLLING_BACK} and
- * rebuilds its data from disk. That takes as long as a restart: abort only as a last resort.
- * Batches that executed earlier commit and are answered as usual. Shard thread only.
+ * <p>An aborted batch logs none of its writes and sends none of their messages. Unless {@link
+ * ScriptUndo} ends a batch that has changed memory, the shard enters {@link
+ * ShardState#ROLLING_BACK} and rebuilds its data from disk. That takes as long as a restart: abort
+ * only as a last resort. Batches that executed earlier commit and are answered as usual. Shard
+ * thread only.
  */
 final class AtomicBatch {
 
@@ -86,6 +87,22 @@ final class AtomicBatch {
     return pipeline.recorder().takeFront(bytesAtStart, effectsAtStart);
   }
 
+  /** See {@link MessageOutlet#savepoint}. */
+  Runnable messageSavepoint() {
+    return host.outlet().savepoint();
+  }
+
+  /** Replaces {@link #end} for an aborted batch whose changes {@link ScriptUndo} has undone. */
+  void endUndone() {
+    abortReason = null;
+    dropEffects();
+  }
+
+  private void dropEffects() {
+    pipeline.recorder().truncate(bytesAtStart, effectsAtStart);
+    pipeline.truncateCommitActions(commitActionsAtStart);
+  }
+
   boolean isAborted() {
     return abortReason != null;
   }
@@ -106,8 +123,7 @@ final class AtomicBatch {
       return reason;
     }
     boolean changed = hasChanged() || pipeline.recorder().sizeBytes() != bytesAtStart;
-    pipeline.recorder().truncate(bytesAtStart, effectsAtStart);
-    pipeline.truncateCommitActions(commitActionsAtStart);
+    dropEffects();
     host.outlet().discardSince(messagesAtStart);
     if (changed) {
       LOG.warn("rolling back an aborted batch: {}", reason.getMessage());

@@ -57,6 +57,7 @@ public final class CommandExecutor implements TransactionPort {
   private final RequestCosts costs;
   private final CommandRoom room;
   private final BatchRoom batchRoom;
+  private final ScriptUndo undo;
   private final BooleanSupplier batchHasChanged;
   private final Context context;
   private final Outcome outcome = new Outcome();
@@ -122,6 +123,7 @@ public final class CommandExecutor implements TransactionPort {
     this.costs = new RequestCosts(memory);
     this.room = new CommandRoom(memory.budget(), costs, outcome);
     this.batchRoom = new BatchRoom(keyspaces, tracker, pipeline, batch, memory);
+    this.undo = new ScriptUndo(keyspaces, tracker, batch, watched, memory, limits);
     this.batchHasChanged = batch::hasChanged;
     install(CommandSet.EMPTY);
   }
@@ -132,7 +134,15 @@ public final class CommandExecutor implements TransactionPort {
     listener = commands.listener();
     scriptCalls =
         new ScriptCalls(
-            table, checks, stateCheck, pipeline, batch, listener, context::client, context::nested);
+            table,
+            checks,
+            stateCheck,
+            pipeline,
+            batch,
+            undo,
+            listener,
+            context::client,
+            context::nested);
     preview = new RequestPreview(table, keyspaces, tracker);
   }
 
@@ -213,14 +223,13 @@ public final class CommandExecutor implements TransactionPort {
       outcome.error = refusal;
       outcome.rejected = true;
       reply.error(refusedInTransaction(spec, client, refusal));
+      client.lockedCall = null;
       client.asking = false;
       return;
     }
     client.lastCommand = spec;
     if (client.spansShards) {
-      outcome.alwaysSync = true;
-      outcome.deferred =
-          Objects.requireNonNull(stateCheck.limits().spanning).begin(spec, args, client);
+      beginAcrossShards(spec, args, client);
     } else if (!client.transaction.open || !TransactionState.queues(spec)) {
       if (spec.keyStep() > 0) {
         preview.lookAtKeys(spec, args, client.database);
@@ -229,6 +238,9 @@ public final class CommandExecutor implements TransactionPort {
         announceInPlace(spec);
       }
       runTopLevel(spec, args, client, reply);
+      if (client.spansShards) {
+        beginAcrossShards(spec, args, client);
+      }
     } else if (outcome.missingBytes == 0) {
       if (!client.transaction.failed) {
         client.transaction.enqueue(spec, args.detached());
@@ -236,14 +248,21 @@ public final class CommandExecutor implements TransactionPort {
       reply.simple(QUEUED);
     }
     client.hasWaitedForMemory = outcome.missingBytes > 0;
-    if (client.hasWaitedForMemory) {
+    if (client.hasWaitedForMemory || outcome.metLock) {
       client.commandCount--;
       return;
     }
+    client.lockedCall = null;
     client.asking = client.asking && spec.name().equals("asking");
     if (client.tracking != null && !client.transaction.open && !isOfClient(spec)) {
       client.tracking.cachingGiven = false;
     }
+  }
+
+  private void beginAcrossShards(CommandSpec spec, Args args, ClientState client) {
+    outcome.alwaysSync = true;
+    outcome.deferred =
+        Objects.requireNonNull(stateCheck.limits().spanning).begin(spec, args, client);
   }
 
   private void announceInPlace(CommandSpec spec) {
@@ -267,7 +286,7 @@ public final class CommandExecutor implements TransactionPort {
     barrier = done;
     nowMs = done.timeMs(ownMs);
     execute(spec, request, client, reply);
-    if (keyspaces.stats().hiddenExpired != hiddenBefore) {
+    if (keyspaces.stats().hiddenExpired != hiddenBefore && !outcome.metLock) {
       // The deletion is in no log, so a later primary could show the key again (R5).
       replaceReply(reply, mark, ReadBarrier.error("the primary has yet to delete an expired key"));
       client.database = database;
@@ -540,7 +559,11 @@ public final class CommandExecutor implements TransactionPort {
   }
 
   private boolean mayRepeat() {
-    return memory.refusal() != null && repeatable && !batch.hasChanged() && room.isActive();
+    return memory.refusal() != null
+        && repeatable
+        && !batch.hasChanged()
+        && room.isActive()
+        && !undo.isStopped();
   }
 
   /** Returns the refusal if the request has left no trace and is to be repeated; otherwise null. */
@@ -558,6 +581,9 @@ public final class CommandExecutor implements TransactionPort {
     boolean reclaims =
         !client.mayWaitForMemory && !spec.onlyReads() && !(repeatable && room.isActive());
     memory.begin(batchHasChanged, reclaims);
+    if (spec.runsScript()) {
+      beginUndo(client);
+    }
     executing = true;
     try {
       runMetered(spec, args, client, reply);
@@ -566,6 +592,14 @@ public final class CommandExecutor implements TransactionPort {
       memory.end();
     }
     clockedRequests--;
+    if (undo.end(client)) {
+      batchRoom.end(true);
+      client.database = database;
+      reply.rewind(mark);
+      outcome.clear();
+      outcome.metLock = client.lockedCall != null;
+      return null;
+    }
     boolean repeats = repeats();
     if (repeats && (spec.runsScript() || spec.isExec())) {
       // Discards the messages that it has published.
@@ -601,6 +635,13 @@ public final class CommandExecutor implements TransactionPort {
     return repeats ? memory.refusal() : null;
   }
 
+  /** A region's journal cannot be undone. */
+  private void beginUndo(ClientState client) {
+    if (context.recorder == null) {
+      undo.begin(client);
+    }
+  }
+
   private void dependOnWhatWasSeen() {
     if (tracker.touchedAnything() && stateCheck.state().leads()) {
       outcome.needsLease = true;
@@ -613,7 +654,7 @@ public final class CommandExecutor implements TransactionPort {
     CommandMeter active = meter;
     int mark = reply.mark();
     long elapsedNanos = run(spec, args, client, reply);
-    if (repeats() || outcome.isUnfinished()) {
+    if (repeats() || outcome.isUnfinished() || undo.isStopped()) {
       return;
     }
     int replyBytes = reply.mark() - mark;
@@ -644,7 +685,7 @@ public final class CommandExecutor implements TransactionPort {
     outcome.elapsedNanos = elapsedNanos;
     commandCount++;
     writeNanos += spec.isWrite() && keyspaces.changeCount() != changesBefore ? elapsedNanos : 0;
-    if (repeats()) {
+    if (repeats() || undo.isStopped()) {
       return elapsedNanos;
     }
     if (!outcome.isUnfinished()) {
@@ -738,6 +779,9 @@ public final class CommandExecutor implements TransactionPort {
       end(client);
       reply.nilArray();
       return;
+    }
+    if (client.transaction.runsScripts()) {
+      beginUndo(client);
     }
     var queue = client.transaction.queue();
     // A repetition would miss changes of watched keys, and repeat changes of the connection.

@@ -1,6 +1,9 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.engine.dict.ByteHash;
 import java.util.Arrays;
+import java.util.Set;
 
 /**
  * For each key the newest record that changes it, as long as that record may be uncommitted.
@@ -37,6 +40,15 @@ final class DirtyKeys {
   void markAll(int database, long sequence) {
     newestOfDatabase[database] = sequence;
     newestOfAny = sequence;
+  }
+
+  /** No record after this one has changed these keys, or any whole database. */
+  void lowerTo(long sequence, Set<DatabaseKey> keys) {
+    for (DatabaseKey key : keys) {
+      mark(key.database(), ByteHash.of(key.name().array(), 0, key.name().length()), sequence);
+    }
+    Arrays.setAll(newestOfDatabase, database -> Math.min(newestOfDatabase[database], sequence));
+    newestOfAny = Math.min(newestOfAny, sequence);
   }
 
   /** Newest record that may have changed this key in the present epoch; 0 if none. */

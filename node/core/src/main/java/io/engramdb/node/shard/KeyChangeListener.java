@@ -79,6 +79,15 @@ public interface KeyChangeListener {
   /** The command has run; one that is part of a transaction or script as well. */
   default void ran(CommandSpec spec, Args args, ClientState client) {}
 
+  /** The changes from here to {@link #tentativeEnds} may be undone. */
+  default void tentativeBegins() {}
+
+  /**
+   * The tentative changes stand, or have been undone. An undo is reported before this call, as
+   * further changes, and drops all messages since {@link #tentativeBegins}.
+   */
+  default void tentativeEnds(boolean undone) {}
+
   /**
    * The changes since the previous call form one record, and memory holds exactly the state after
    * it. Never called inside a command, transaction or script.

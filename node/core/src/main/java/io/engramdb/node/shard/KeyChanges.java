@@ -150,6 +150,18 @@ public final class KeyChanges {
     }
   }
 
+  void tentativeBegins() {
+    for (KeyChangeListener listener : listeners) {
+      listener.tentativeBegins();
+    }
+  }
+
+  void tentativeEnds(boolean undone) {
+    for (KeyChangeListener listener : listeners) {
+      listener.tentativeEnds(undone);
+    }
+  }
+
   void discarded() {
     for (KeyChangeListener listener : listeners) {
       listener.discarded();

@@ -22,6 +22,10 @@ public interface KeyLocks {
   /** Whether a blocked client's command, or a feature's, must not run on a primary now. */
   boolean conflicts(CommandSpec spec, Args args, int database);
 
-  /** Whether a running script, which cannot wait, has called a command on a prepared key. */
-  boolean stopsScript(CommandSpec spec, Args args, ClientState client);
+  /**
+   * Whether a running script must not make this call.
+   *
+   * @param mayWait whether its request can run again. If not, only a prepared key stops it
+   */
+  boolean stopsScript(CommandSpec spec, Args args, ClientState client, boolean mayWait);
 }

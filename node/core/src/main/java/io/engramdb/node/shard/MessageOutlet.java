@@ -27,6 +27,11 @@ public interface MessageOutlet {
   /** Drops the messages that an aborted batch has added since the mark. */
   default void discardSince(long mark) {}
 
+  /** Returns what drops the messages of a batch that begins now, if that is undone. */
+  default Runnable savepoint() {
+    return () -> {};
+  }
+
   /** Nobody ever says anything. */
   MessageOutlet NONE =
       new MessageOutlet() {

@@ -48,6 +48,9 @@ public final class Outcome {
   /** The command did not fit, has done nothing and is to be submitted again; 0 otherwise. */
   public long missingBytes;
 
+  /** A script has met a lock. Its request was undone, and is to be submitted again. */
+  public boolean metLock;
+
   /** How long the command ran. */
   public long elapsedNanos;
 
@@ -67,6 +70,7 @@ public final class Outcome {
   void clear() {
     catalogCalls = null;
     missingBytes = 0;
+    metLock = false;
     elapsedNanos = 0;
     neededSequence = 0;
     needsLease = false;

@@ -27,6 +27,7 @@ final class ScriptCalls implements ScriptPort {
   private final StateCheck stateCheck;
   private final CommitPipeline pipeline;
   private final AtomicBatch batch;
+  private final ScriptUndo undo;
   private final ExecutionListener listener;
   private final Supplier<ClientState> client;
   private final Nested nested;
@@ -38,6 +39,7 @@ final class ScriptCalls implements ScriptPort {
       StateCheck stateCheck,
       CommitPipeline pipeline,
       AtomicBatch batch,
+      ScriptUndo undo,
       ExecutionListener listener,
       Supplier<ClientState> client,
       Nested nested) {
@@ -46,6 +48,7 @@ final class ScriptCalls implements ScriptPort {
     this.stateCheck = stateCheck;
     this.pipeline = pipeline;
     this.batch = batch;
+    this.undo = undo;
     this.listener = listener;
     this.client = client;
     this.nested = nested;
@@ -106,13 +109,20 @@ final class ScriptCalls implements ScriptPort {
 
   @Override
   public void call(CommandSpec spec, Args args, ReplyWriter reply) {
-    if (stateCheck.limits().locks instanceof KeyLocks locks
-        && locks.stopsScript(spec, args, client.get())) {
-      batch.abort(KeyLocks.LOCKED);
+    if (undo.stopsAtLock(spec, args, client.get())) {
       reply.error(KeyLocks.LOCKED);
       return;
     }
     nested.run(spec, table.underOwnName(spec, args), reply);
+  }
+
+  @Override
+  public boolean leaveShard() {
+    boolean mayLeave = client.get().scriptMayLeave;
+    if (mayLeave) {
+      undo.leaveShard();
+    }
+    return mayLeave;
   }
 
   @Override

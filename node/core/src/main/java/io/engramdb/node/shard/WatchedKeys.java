@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Which clients watch which keys (WATCH). Shard thread only. */
 public final class WatchedKeys {
@@ -21,10 +22,15 @@ public final class WatchedKeys {
   private final Map<WatchedKey, List<TransactionState>> watchers = new ShrinkingMap<>(HashMap::new);
   private final Set<TransactionState> all = new HashSet<>();
 
+  /** The transactions that break unless the running batch is undone; null if it cannot be. */
+  private @Nullable Set<TransactionState> tentative;
+
   /** WATCH one key of the client's database. */
   public void watch(ClientState client, Bytes key) {
-    TransactionState transaction = client.transaction;
-    WatchedKey watched = new WatchedKey(client.database, key);
+    watch(client.transaction, new WatchedKey(client.database, key));
+  }
+
+  void watch(TransactionState transaction, WatchedKey watched) {
     if (!transaction.watch(watched)) {
       return;
     }
@@ -48,6 +54,28 @@ public final class WatchedKeys {
     transaction.unwatchAll();
     transaction.broken = false;
     all.remove(transaction);
+    if (tentative != null) {
+      tentative.remove(transaction);
+    }
+  }
+
+  void tentativeBegins() {
+    tentative = new HashSet<>();
+  }
+
+  void tentativeEnds(boolean undone) {
+    if (tentative != null && !undone) {
+      tentative.forEach(transaction -> transaction.broken = true);
+    }
+    tentative = null;
+  }
+
+  private void breakByChange(TransactionState transaction) {
+    if (tentative == null) {
+      transaction.broken = true;
+    } else {
+      tentative.add(transaction);
+    }
   }
 
   /** A key changes, and with it what its linked keys show. */
@@ -63,7 +91,7 @@ public final class WatchedKeys {
     List<TransactionState> list = watchers.get(new WatchedKey(database, Bytes.wrap(key)));
     if (list != null) {
       for (TransactionState transaction : list) {
-        transaction.broken = true;
+        breakByChange(transaction);
       }
     }
   }
@@ -87,7 +115,7 @@ public final class WatchedKeys {
       WatchedKey watched = entry.getKey();
       if (watched.database() == database
           && keyspaces.database(database).holds(watched.key().array())) {
-        entry.getValue().forEach(transaction -> transaction.broken = true);
+        entry.getValue().forEach(this::breakByChange);
       }
     }
   }

@@ -111,8 +111,8 @@ class EndpointDatabasesTest {
         "MULTI; INCR a; SELECT 2; SET a 2; SELECT 0; SET a 0; SELECT 1; EXEC; DECR a",
         "+OK|" + "+QUEUED|".repeat(6) + "*6|:2|" + "+OK|".repeat(5) + ":1|");
     check(client, "EVAL \"redis.call('SELECT', 5) return redis.call('GET', 'a')\" 0", "$1|5|");
-    checkContains(client, "EVAL \"redis.call('SELECT', 2)\" 0", OTHER_SHARD);
-    checkContains(client, "EVAL \"redis.call('SELECT', 0) redis.call('GET', 'a')\" 0", "non local");
+    check(client, "EVAL \"redis.call('SELECT', 2) return redis.call('GET', 'a')\" 0", "$1|2|");
+    check(client, "EVAL \"redis.call('SELECT', 0) return redis.call('GET', 'a')\" 0", "$1|0|");
     checkContains(client, "EVAL \"redis.call('SELECT', 0) redis.call('DBSIZE')\" 0", "-CROSSSLOT");
     check(client, "MOVE a 2; COPY a a DB 3", ":0|:1|");
     check(other, "SELECT 3; MOVE a 4; EXISTS a; SELECT 4; GET a", "+OK|:1|:0|+OK|$1|1|");

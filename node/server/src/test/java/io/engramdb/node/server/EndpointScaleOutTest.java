@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One shard in cluster mode has none of that mode's limits, until a slot leaves it. */
+/** One shard in cluster mode has none of that mode's limits, and few after a slot has left it. */
 @NullMarked
 @Tag("long")
 class EndpointScaleOutTest {
@@ -57,10 +57,12 @@ class EndpointScaleOutTest {
       checkContains(queued, "EXEC", "-EXECABORT");
       check(spanning, "EXEC", "*2|$1|1|$1|2|");
       check(client, SORT, "*2|$1|Y|$1|X|");
-      checkContains(client, TWO_SLOTS, "do not hash to the same slot");
-      checkContains(client, NO_CLUSTER, "'no-cluster' flag");
-      // The refused script has made its first write, as in Redis Cluster.
-      check(client, "MGET b c rank:x", "*3|$1|2|$1|1|$1|2|");
+      check(client, TWO_SLOTS + "; " + NO_CLUSTER, ":4|:7|");
+      check(
+          client,
+          "EVAL \"return redis.call('INCR', KEYS[1]) + redis.call('INCR', 'rank:x')\" 1 b",
+          ":6|");
+      check(client, "MGET b c rank:x", "*3|$1|3|$1|2|$1|3|");
     }
   }
 }

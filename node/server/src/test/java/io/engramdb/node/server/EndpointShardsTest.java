@@ -135,10 +135,7 @@ class EndpointShardsTest {
         "FLUSHDB",
         "INFO keyspace",
         "SLOWLOG LEN",
-        "LASTSAVE",
-        "GET a",
-        "DEL a",
-        "MGET a b"
+        "LASTSAVE"
       })
   void aScriptCannotReportAPartialResult(String command) throws Exception {
     String body = "pcall(redis.pcall, unpack(ARGV)) return 1";
@@ -160,11 +157,11 @@ class EndpointShardsTest {
   }
 
   @Test
-  void aScriptUsesUndeclaredKeysOfItsOwnShardOnly() throws Exception {
+  void aScriptUsesUndeclaredKeysOfAnyShard() throws Exception {
     String purge = "EVAL \"for _, k in ipairs(ARGV) do redis.call('DEL', k) end return 1\" ";
     check(client, "MSET a 1 b 2 c 3 {b}x 4", "+OK|");
-    checkContains(client, purge + "1 b a", "-ERR");
-    check(client, "DBSIZE; " + purge + "1 b {b}x c; DBSIZE", ":4|:1|:2|");
+    check(client, purge + "1 b a", ":1|");
+    check(client, "DBSIZE; " + purge + "1 b {b}x c; DBSIZE", ":3|:1|:1|");
   }
 
   @Test
@@ -177,10 +174,10 @@ class EndpointShardsTest {
   }
 
   @Test
-  void aRefusedScriptKeepsItsWritesAsAfterAnyError() throws Exception {
+  void aRefusedScriptWritesNothing() throws Exception {
     checkContains(
-        client, "EVAL \"redis.call('INCR', 'b') redis.call('DBSIZE')\" 1 b", "-CROSSSLOT");
-    check(client, "GET b", "$1|1|");
+        client, "EVAL \"redis.call('INCR', 'b') redis.call('FLUSHALL')\" 1 b", "-CROSSSLOT");
+    check(client, "GET b", "$-1|");
   }
 
   @ParameterizedTest

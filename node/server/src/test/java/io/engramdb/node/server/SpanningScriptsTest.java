@@ -176,7 +176,7 @@ class SpanningScriptsTest {
   void anErrorKeepsEarlierWritesAndALimitDropsThem() throws Exception {
     String incr = "redis.call('incr', 'a') redis.call('incr', 'b') ";
     checkContains(client, eval(incr + "error('stop')"), "stop");
-    checkContains(client, eval(incr + "pcall(redis.call, 'dbsize')"), "-CROSSSLOT");
+    checkContains(client, eval(incr + "pcall(redis.call, 'flushall')"), "-CROSSSLOT");
     String hoard = "local t = {} for i = 1, 1e9 do t[i] = string.rep('x', 1e6) .. i end";
     checkContains(client, eval(incr + hoard), "-OOM Script killed");
     String flood = "for i = 1, 99 do redis.pcall('set', 'c', string.rep('x', 1e6)) end";
@@ -185,7 +185,7 @@ class SpanningScriptsTest {
     client.send(eval(incr + "while true do end") + "\r\n");
     cluster.await(0, "SCRIPT KILL", "+OK");
     assertTrue(client.reply().startsWith("-ERR Script killed by user"));
-    check(other, "MGET a b c", "*3|$1|2|$1|2|$-1|");
+    check(other, "MGET a b c", "*3|$1|1|$1|1|$-1|");
   }
 
   @Test
@@ -227,7 +227,9 @@ class SpanningScriptsTest {
     String script = "local n = redis.call('incr', 'd') local r = redis.call('publish', 'news', n)";
     client.send(eval(script + SIGNAL + AWAIT + "return {n, r}", "2 b a again") + "\r\n");
     awaitSignals(1);
-    check(other, eval("return redis.call('set', 'd', 6)", "1 {d}x"), "+OK|");
+    // This transaction cannot be repeated, so its script drops the draft instead of waiting.
+    String write = eval("return redis.call('set', 'd', 6)", "1 {d}x");
+    checkContains(other, "MULTI; CLIENT SETNAME n; " + write + "; EXEC", "*2|+OK|+OK|");
     awaitSignals(2);
     subscribe("again");
     assertEquals("*2|:7|:1|", client.reply());
@@ -303,14 +305,6 @@ class SpanningScriptsTest {
     cluster.await(0, "FUNCTION KILL", "+OK");
     assertTrue(slow.reply().startsWith("-ERR Script killed by user"));
     check(client, "GET a; GET b", "$1|1|$-1|");
-  }
-
-  @Test
-  void aScriptInPlaceRecommendsADatabase() throws Exception {
-    checkContains(
-        client,
-        eval("return redis.call('get', 'a')", "1 b"),
-        "-ERR Script attempted to access a non local key in a cluster node. Use a database");
   }
 
   @Test

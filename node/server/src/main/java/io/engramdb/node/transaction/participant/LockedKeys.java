@@ -8,6 +8,8 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.LockedCall;
+import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.DatabaseKey;
@@ -33,9 +35,6 @@ import java.util.Set;
 public final class LockedKeys implements KeyLocks {
 
   private static final int ALL_SLOTS = -1;
-
-  /** For this long after a script has left its slot, scripts wait for the keys of all slots. */
-  private static final long STRAY_MS = 60_000;
 
   /** What one request needs, and what is in its way. */
   private static final class Conflict {
@@ -68,11 +67,6 @@ public final class LockedKeys implements KeyLocks {
   private final Set<Integer> fencedSlots = new HashSet<>();
   private final Set<DatabaseKey> fencedKeys = new HashSet<>();
 
-  /** The slot of the script that was checked last, and so runs next. */
-  private int scriptSlot = ALL_SLOTS;
-
-  private long strayUntilMs = Long.MIN_VALUE;
-
   LockedKeys(Host host, LockTable table, SpanTest spanTest) {
     this.host = host;
     this.table = table;
@@ -92,6 +86,7 @@ public final class LockedKeys implements KeyLocks {
     } else if (spec.isExec()) {
       examineTransaction(client, conflict);
     }
+    examineScripts(spec, client, conflict);
     if (!conflict.found || spanTest.spansShards(spec, args, client)) {
       return false;
     }
@@ -109,6 +104,24 @@ public final class LockedKeys implements KeyLocks {
       fencedKeys.addAll(conflict.keys);
     }
     return true;
+  }
+
+  /** A script waits for all prepares if it cannot be undone, or has been undone repeatedly. */
+  private void examineScripts(CommandSpec spec, ClientState client, Conflict conflict) {
+    TransactionState transaction = client.transaction;
+    if (!(transaction.open ? spec.isExec() && transaction.runsScripts() : spec.runsScript())) {
+      return;
+    }
+    LockedCall call = client.lockedCall;
+    if (call != null) {
+      examine(call.spec(), call.args(), call.database(), conflict);
+    }
+    boolean starves = call != null && call.waits() > 1 && !client.scriptMayLeave;
+    if (records.hasPrepares()
+        && (starves || !transaction.isRepeatable() || host.shard().recordsOperations())) {
+      conflict.slots.add(ALL_SLOTS);
+      conflict.add(true);
+    }
   }
 
   private boolean hasLocks() {
@@ -147,11 +160,7 @@ public final class LockedKeys implements KeyLocks {
     List<Use> uses = RequestKeys.of(spec, args, database);
     if (spec.runsScript() || usesUnnamedKeys(spec, args)) {
       int slot = slotOfUnnamedKeys(spec, uses, database);
-      if (spec.runsScript()) {
-        scriptSlot = slot;
-        slot = host.clockMs() < strayUntilMs ? ALL_SLOTS : slot;
-      }
-      if (hasPreparedKeysIn(slot)) {
+      if (hasPreparedKeysIn(slot) && !(spec.runsScript() && slot == ALL_SLOTS)) {
         conflict.slots.add(slot);
         conflict.add(true);
       }
@@ -186,15 +195,16 @@ public final class LockedKeys implements KeyLocks {
   }
 
   @Override
-  public boolean stopsScript(CommandSpec spec, Args args, ClientState client) {
-    if (!records.hasPrepares() || !seesLocks(client)) {
+  public boolean stopsScript(CommandSpec spec, Args args, ClientState client, boolean mayWait) {
+    if (!hasLocks() || !seesLocks(client)) {
       return false;
     }
-    List<Use> uses = RequestKeys.of(spec, args, client.database);
-    if (uses.stream().anyMatch(use -> use.slot() != scriptSlot)) {
-      // Stopping a script that has written costs a rebuild, which must not happen again and again.
-      strayUntilMs = host.clockMs() + STRAY_MS;
+    if (mayWait) {
+      Conflict conflict = new Conflict();
+      examine(spec, args, client.database, conflict);
+      return conflict.found;
     }
+    List<Use> uses = RequestKeys.of(spec, args, client.database);
     return uses.stream().anyMatch(use -> records.isPrepared(use.key()))
         || (usesUnnamedKeys(spec, args)
             && hasPreparedKeysIn(slotOfUnnamedKeys(spec, uses, client.database)));
