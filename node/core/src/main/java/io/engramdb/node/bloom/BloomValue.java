@@ -1,8 +1,10 @@
 package io.engramdb.node.bloom;
 
+import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.ChunkedArrays;
 import io.engramdb.node.sketch.SketchLimits;
 import io.engramdb.node.sketch.Sketches;
@@ -14,7 +16,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** A scalable Bloom filter: a chain of filters, of which only the last takes new items. */
-final class BloomValue extends ModuleValue {
+final class BloomValue extends ModuleValue implements Lendable {
   /** Halving the error rate ends a chain at about 1,070 filters. */
   static final int MAX_FILTERS = 2048;
 
@@ -28,6 +30,7 @@ final class BloomValue extends ModuleValue {
   private final List<Filter> filters = new ArrayList<>(1);
   private long bitmapBytes;
   private long heapBytes = OVERHEAD_BYTES;
+  private @Nullable ValueLoan loan;
 
   /** The caller must append at least one filter. */
   BloomValue(Scheme scheme) {
@@ -35,6 +38,9 @@ final class BloomValue extends ModuleValue {
   }
 
   void append(Filter filter) {
+    if (loan != null) {
+      loan.record(filters::removeLast, () -> filters.add(filter));
+    }
     filters.add(filter);
     bitmapBytes += filter.bitmap.length;
     heapBytes += Filter.heapBytes(filter.shape);
@@ -49,7 +55,7 @@ final class BloomValue extends ModuleValue {
   }
 
   ChunkedArrays bitmaps() {
-    return new ChunkedArrays(filters.stream().map(filter -> filter.bitmap).toList());
+    return new ChunkedArrays(filters.stream().map(filter -> filter.bitmap).toList(), () -> loan);
   }
 
   long bitmapBytes() {
@@ -87,7 +93,7 @@ final class BloomValue extends ModuleValue {
 
   /** Adds an item that the chain does not contain. Without {@link #room}, errors get likelier. */
   void add(long first, long second) {
-    filters.getLast().add(scheme, first, second);
+    filters.getLast().add(scheme, first, second, loan);
   }
 
   /** The filter that follows {@code count} others, or null if the chain cannot grow. */
@@ -106,6 +112,21 @@ final class BloomValue extends ModuleValue {
     return next != null || count >= MAX_FILTERS
         ? next
         : scheme.nextShape(last, last.capacity(), count);
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
+
+  @Override
+  public Runnable capture() {
+    long oldBitmapBytes = bitmapBytes;
+    long oldHeapBytes = heapBytes;
+    return () -> {
+      bitmapBytes = oldBitmapBytes;
+      heapBytes = oldHeapBytes;
+    };
   }
 
   @Override

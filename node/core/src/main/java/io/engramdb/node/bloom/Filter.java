@@ -1,6 +1,8 @@
 package io.engramdb.node.bloom;
 
 import io.engramdb.node.engine.value.HeapSize;
+import io.engramdb.node.engine.value.ValueLoan;
+import org.jspecify.annotations.Nullable;
 
 /** One fixed-size Bloom filter of a chain. */
 final class Filter {
@@ -34,15 +36,28 @@ final class Filter {
     return true;
   }
 
-  void add(Scheme scheme, long first, long second) {
+  void add(Scheme scheme, long first, long second, @Nullable ValueLoan loan) {
+    if (loan != null) {
+      loan.saveOnce(this, this::captureCount);
+    }
+
     long modulus = shape.modulus();
     int start = scheme.headerBytes();
     for (int i = 0; i < shape.hashes(); i++) {
       long bit = Long.remainderUnsigned(scheme.position(first, second, i), modulus);
-      bitmap[start + (int) (bit >>> 3)] |= (byte) (1 << (bit & 7));
+      int at = start + (int) (bit >>> 3);
+      if (loan != null) {
+        loan.saveBytes(bitmap, at, 1);
+      }
+      bitmap[at] |= (byte) (1 << (bit & 7));
     }
     // The stored forms allow no more, although a region's operation may overfill a filter.
     items += items < shape.capacity() ? 1 : 0;
+  }
+
+  private Runnable captureCount() {
+    long oldItems = items;
+    return () -> items = oldItems;
   }
 
   Filter copy() {

@@ -164,7 +164,7 @@ final class BitCommands implements CommandFamily {
     int old = bitAt(string, offset);
     reply.integer(old);
     if (string == null || at >= string.length() || old != bit) {
-      BitOps.put(edit(cx, args, entry, at + 1).array(), offset, 1, bit);
+      edit(cx, args, entry, at + 1).putBits(offset, 1, bit);
     }
   }
 

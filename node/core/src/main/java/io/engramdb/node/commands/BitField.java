@@ -212,7 +212,7 @@ final class BitField {
           string = BitCommands.edit(cx, args, entry, length);
           edited = true;
         }
-        BitOps.put(string.array(), operation.offset, operation.bits, fitted);
+        string.putBits(operation.offset, operation.bits, fitted);
       }
     }
   }

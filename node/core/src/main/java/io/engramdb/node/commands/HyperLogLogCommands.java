@@ -194,7 +194,7 @@ public final class HyperLogLogCommands implements CommandFamily {
       int value = HyperLogLog.valueOf(hash);
       if (HyperLogLog.get(target, register) < value) {
         if (!changed && entry != null) {
-          cx.db().edit(entry, target);
+          edit(cx, entry, target);
           changed = true;
         }
         HyperLogLog.raise(target, register, value, sparseBytes(cx));
@@ -242,7 +242,7 @@ public final class HyperLogLogCommands implements CommandFamily {
       // A replica is what the log says: its own counting must leave no trace.
       // Nor may a region's, or its string would differ from that of the others.
       if (cx.keyspaces().expiryMode() != ExpiryMode.REPLICA_READ && cx.operations() == null) {
-        cx.db().edit(entry, string);
+        edit(cx, entry, string);
         HyperLogLog.cache(string, count);
         cx.effects().record(cx.client().database, PFCOUNT, args.copy(1));
       }
@@ -274,7 +274,7 @@ public final class HyperLogLogCommands implements CommandFamily {
     if (target == null || entry == null) {
       target = create(cx, args);
     } else {
-      cx.db().edit(entry, target);
+      edit(cx, entry, target);
     }
     if (dense) {
       HyperLogLog.toDense(target);
@@ -352,10 +352,15 @@ public final class HyperLogLogCommands implements CommandFamily {
     }
   }
 
+  private static void edit(ExecutionContext cx, Entry entry, StringValue string) {
+    cx.db().edit(entry, string);
+    string.beforeRawWrites();
+  }
+
   private static void makeDense(ExecutionContext cx, Args args, Entry entry, StringValue string) {
     checkWhole(string);
     if (!HyperLogLog.isDense(string)) {
-      cx.db().edit(entry, string);
+      edit(cx, entry, string);
       HyperLogLog.toDense(string);
       cx.effects().record(cx.client().database, PFDEBUG, TODENSE, args.copy(2));
     }

@@ -66,8 +66,7 @@ public final class RemoteProgress {
     if (id.compareTo(group.lastId) > 0) {
       cx.db().editUnwatched(entry);
       keepUndelivered(cx, args, stream, group, id, open);
-      group.lastId = id;
-      group.entriesRead = Math.max(0, stream.entriesAdded() - stream.countAfter(id));
+      group.moveTo(id, Math.max(0, stream.entriesAdded() - stream.countAfter(id)));
       StreamEffects.setId(cx, args, 2, group);
     }
     if (!done.isEmpty()) {

@@ -118,7 +118,7 @@ final class StreamClaimCommands implements CommandFamily {
         present = group.addConsumer(name, cx.nowMs());
         StreamEffects.createConsumer(cx, args, 1, group.name(), name);
       }
-      present.seenMs = cx.nowMs();
+      group.setSeen(present, cx.nowMs());
       return present;
     }
 
@@ -137,7 +137,7 @@ final class StreamClaimCommands implements CommandFamily {
         count = deliveryCount;
       }
       PendingEntry taken = group.assign(id, present, consumer, deliveredMs, count);
-      consumer.activeMs = cx.nowMs();
+      group.setActive(consumer, cx.nowMs());
       if (justId) {
         StreamIds.reply(id, reply);
       } else {
@@ -243,7 +243,7 @@ final class StreamClaimCommands implements CommandFamily {
     claim.justId = options.justId;
     if (options.lastId.compareTo(group.lastId) > 0) {
       claim.edit();
-      group.lastId = options.lastId;
+      group.moveTo(options.lastId, group.entriesRead);
       StreamEffects.setId(cx, args, 1, group);
     }
     int mark = reply.beginArray();

@@ -233,8 +233,7 @@ final class StreamGroupCommands implements CommandFamily {
     StreamId id =
         args.is(4, "$") ? ((StreamValue) entry.value()).lastId() : StreamIds.open(args, 4, 0);
     cx.db().editUnwatched(entry);
-    group.lastId = id;
-    group.entriesRead = options.entriesReadOf(cx, (StreamValue) entry.value());
+    group.moveTo(id, options.entriesReadOf(cx, (StreamValue) entry.value()));
     StreamEffects.setGroup(cx, args, options.entriesReadWord, group.entriesRead);
     reply.ok();
   }

@@ -407,7 +407,7 @@ final class StreamReadCommands implements CommandFamily {
         consumer = group.addConsumer(consumerName, cx.nowMs());
         StreamEffects.createConsumer(cx, args, keyWord, group.name(), consumerName);
       }
-      consumer.seenMs = cx.nowMs();
+      group.setSeen(consumer, cx.nowMs());
       return consumer;
     }
   }
@@ -488,7 +488,7 @@ final class StreamReadCommands implements CommandFamily {
         group.assign(id, pending, consumer(), cx.nowMs(), pending.nextDeliveryCount());
         StreamEffects.claim(cx, args, keyWord, group, consumer(), pending);
       }
-      consumer().activeMs = cx.nowMs();
+      group.setActive(consumer(), cx.nowMs());
     }
 
     /** Entries that the group has not read yet; there is at least one. */
@@ -502,7 +502,7 @@ final class StreamReadCommands implements CommandFamily {
           group.assign(id, group.pending(id), consumer(), cx.nowMs(), 1);
         }
       }
-      consumer().activeMs = cx.nowMs();
+      group.setActive(consumer(), cx.nowMs());
       if (!noAck) {
         StreamEffects.deliver(cx, args, keyWord, group, consumer().name(), ids);
       }

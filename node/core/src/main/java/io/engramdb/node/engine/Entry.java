@@ -241,6 +241,11 @@ public final class Entry {
     }
   }
 
+  /** Whether this very value is the key's. Flash gives a key an equal one in another object. */
+  public boolean holds(Value value) {
+    return object() == value || (value instanceof StringValue string && object() == string.array());
+  }
+
   /** Whether the value is only on flash. */
   public boolean isCold() {
     return records().isCold(address());

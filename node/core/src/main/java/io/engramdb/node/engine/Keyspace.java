@@ -669,12 +669,22 @@ public final class Keyspace {
   }
 
   /**
-   * Takes a resident value out of the memory account for a {@code MemberLoan}, which may change its
-   * size. Run the result when the loan has ended, before the end of the command.
+   * Lets other databases use the entry's value under a {@code ValueLoan}. Run the result when the
+   * loan has ended, before the end of the command: it weighs and indexes the value again.
    */
-  public Runnable lend(Entry entry) {
-    keys.discharge(entry);
-    return () -> keys.charge(entry);
+  public Runnable lend(Entry entry, Value value) {
+    long bytes = keys.discharge(entry);
+    editedBytes += bytes;
+    forgetFields(entry);
+    return () -> {
+      if (value instanceof StringValue) {
+        // It may have left its array to a snapshot.
+        entry.setValue(value);
+      }
+      editedBytes -= bytes;
+      keys.charge(entry);
+      indexFields(entry);
+    };
   }
 
   /** Announces that a command has written what was there already; nothing changes. */

@@ -5,6 +5,7 @@ import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
 import java.util.Map;
 import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The module types that one {@link Keyspaces} may hold, and the values of them that a snapshot
@@ -33,7 +34,14 @@ public final class ModuleValues {
   }
 
   void beforeEdit(Entry entry) {
-    Runnable action = shared.isEmpty() ? null : shared.remove(entry.moduleValue());
+    if (!shared.isEmpty()) {
+      unshare(entry.moduleValue());
+    }
+  }
+
+  /** Runs the action of a shared value now. */
+  public void unshare(@Nullable ModuleValue value) {
+    Runnable action = shared.remove(value);
     if (action != null) {
       action.run();
     }

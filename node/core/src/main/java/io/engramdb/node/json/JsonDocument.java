@@ -95,6 +95,11 @@ public final class JsonDocument extends ModuleValue {
   }
 
   @Override
+  public boolean copiesInConstantTime() {
+    return true;
+  }
+
+  @Override
   public JsonDocument copy() {
     return new JsonDocument(root());
   }

@@ -7,17 +7,21 @@ import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteDifference;
+import io.engramdb.node.engine.value.ValueLoan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The tables of a Bloom or cuckoo filter as SCANDUMP and LOADCHUNK see them. The cursor of a chunk
  * is one more than the offset of its end in the concatenated tables.
+ *
+ * @param loan the value's loan, which may begin with the edit
  */
 @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
-public record ChunkedArrays(List<byte[]> tables) {
+public record ChunkedArrays(List<byte[]> tables, Supplier<@Nullable ValueLoan> loan) {
   /** The cursor of the first chunk, which holds the parameters. */
   public static final long HEADER_CURSOR = 1;
 
@@ -54,6 +58,9 @@ public record ChunkedArrays(List<byte[]> tables) {
       throw TOO_BIG;
     }
     context.db().edit(entry);
+    if (loan.get() instanceof ValueLoan open) {
+      open.saveBytes(place.table, place.offset, length);
+    }
     System.arraycopy(args.array(), args.offset(3), place.table, place.offset, length);
   }
 

@@ -78,17 +78,30 @@ final class DraftingShard {
 
     /** Runs a command in a call of its own, with the random numbers of {@link #runInPlace}. */
     String run(List<String> words) {
+      return run(words, false);
+    }
+
+    /** The draft does not keep the changes of a trial. */
+    String run(List<String> words, boolean trial) {
       random = new SplittableRandom(1);
       Command.Builder command = Command.newBuilder();
       words.forEach(word -> command.addWords(ByteString.copyFrom(word, ISO_8859_1)));
       Step.Builder step =
           Step.newBuilder().setCaller(Caller.newBuilder().setProtocol(2)).setCommand(command);
-      return run(step).getReply().toString(ISO_8859_1);
+      return run(step, trial).getReply().toString(ISO_8859_1);
     }
 
     Result run(Step.Builder step) {
+      return run(step, false);
+    }
+
+    private Result run(Step.Builder step, boolean trial) {
       Execute.Builder execute =
-          Execute.newBuilder().setSequence(++sequence).setLocks(true).addSteps(step);
+          Execute.newBuilder()
+              .setSequence(++sequence)
+              .setLocks(true)
+              .setTrial(trial)
+              .addSteps(step);
       Reply reply = call(request(Kind.EXECUTE).setExecute(execute));
       ticket = reply.getTicket();
       return reply.getResults(0);

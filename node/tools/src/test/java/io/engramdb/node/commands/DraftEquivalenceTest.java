@@ -24,8 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the {@link MemorySample} of every write command of every feature on a draft, and in place on
@@ -97,6 +100,41 @@ class DraftEquivalenceTest {
         keys.stream().filter(key -> !key.startsWith("$")).forEach(k -> shard.node.call("DEL", k));
       }
       assertEquals(inPlace.node.logged.getValue(), drafting.node.logged.getValue(), template);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void randomDraftsOfALargeValueEqualTheCommandsInPlace(LargeValue kind) {
+    for (int seed = 0; seed < Integer.getInteger("seeds", 3); seed++) {
+      replaceShards(seed % 3 == 2);
+      kind.create(drafting.node, 400);
+      kind.create(inPlace.node, 400);
+      RandomGenerator random = new SplittableRandom(seed);
+      for (int round = 0; round < 6; round++) {
+        runRandomDraft(kind, random, round % 2 == 1);
+        assertEquals(digest(inPlace), digest(drafting), "seed " + seed + ", round " + round);
+        checkAccounts();
+      }
+    }
+  }
+
+  private void runRandomDraft(LargeValue kind, RandomGenerator random, boolean commits) {
+    String before = digest(drafting);
+    Draft draft = drafting.newDraft();
+    for (int calls = random.nextInt(1, 25); calls > 0; calls--) {
+      List<List<String>> requests = kind.anyCommands(random);
+      if (random.nextInt(6) == 0) {
+        draft.run(requests.getFirst(), true);
+      } else {
+        runAll(requests, request -> commits ? runOnBoth(draft, request) : draft.run(request));
+      }
+    }
+    assertEquals(before, digest(drafting), "the data beside a draft");
+    if (commits) {
+      draft.commit();
+    } else {
+      draft.abort();
     }
   }
 

@@ -18,6 +18,8 @@ final class ChunkRow {
   private int start;
   private int count;
 
+  @Nullable ValueLoan loan;
+
   int count() {
     return count;
   }
@@ -40,6 +42,7 @@ final class ChunkRow {
   }
 
   void set(int index, Listpack chunk) {
+    saveSlots(start + index, start + index + 1);
     row[start + index] = chunk;
   }
 
@@ -47,9 +50,11 @@ final class ChunkRow {
   void insert(int index, Listpack chunk) {
     boolean front = index < count - index;
     if (front && start > 0) {
+      saveSlots(start - 1, start + index);
       System.arraycopy(row, start, row, start - 1, index);
       start--;
     } else if (!front && start + count < row.length) {
+      saveSlots(start + index, start + count + 1);
       System.arraycopy(row, start + index, row, start + index + 1, count - index);
     } else {
       grow(index, front);
@@ -77,10 +82,12 @@ final class ChunkRow {
     int before = from;
     int after = count - to;
     if (before < after) {
+      saveSlots(start, start + to);
       System.arraycopy(row, start, row, start + removed, before);
       Arrays.fill(row, start, start + removed, null);
       start += removed;
     } else {
+      saveSlots(start + from, start + count);
       System.arraycopy(row, start + to, row, start + from, after);
       Arrays.fill(row, start + from + after, start + count, null);
     }
@@ -90,6 +97,7 @@ final class ChunkRow {
 
   /** Removes all chunks without elements. */
   void removeEmpty() {
+    saveSlots(start, start + count);
     int kept = 0;
     for (int i = 0; i < count; i++) {
       Listpack chunk = get(i);
@@ -107,6 +115,30 @@ final class ChunkRow {
       row = Arrays.copyOfRange(row, start, start + Math.max(count, 1));
       start = 0;
     }
+  }
+
+  private void saveSlots(int from, int to) {
+    if (loan != null) {
+      @Nullable Listpack[] array = row;
+      loan.charge(HeapSize.ofReferences(to - from));
+      loan.save(
+          () -> {
+            @Nullable Listpack[] old = Arrays.copyOfRange(array, from, to);
+            return () -> System.arraycopy(old, 0, array, from, old.length);
+          });
+    }
+  }
+
+  /** See {@link Lendable#capture}. */
+  Runnable capture() {
+    @Nullable Listpack[] oldRow = row;
+    int oldStart = start;
+    int oldCount = count;
+    return () -> {
+      row = oldRow;
+      start = oldStart;
+      count = oldCount;
+    };
   }
 
   /** A row of its own with copies of all chunks. */

@@ -33,7 +33,7 @@ final class FieldTable {
   /** Whether it would be packed if no field had ever expired. */
   boolean small;
 
-  @Nullable MemberLoan loan;
+  @Nullable ValueLoan loan;
 
   FieldTable(int expectedFields) {
     fields.reserve(expectedFields);
@@ -44,13 +44,6 @@ final class FieldTable {
     return fields.find(hash, name.array(), name.offset(), name.length());
   }
 
-  /** To be called before a field is set or removed, or its expiry changes. */
-  void changing(ByteRange name) {
-    if (loan != null) {
-      loan.changing(name);
-    }
-  }
-
   /** Adds a field whose name is not there. */
   void add(ByteRange name, ByteRange value) {
     byte[] nameCopy = name.copy();
@@ -58,19 +51,31 @@ final class FieldTable {
   }
 
   private void add(HashField field) {
+    if (loan != null) {
+      loan.record(() -> remove(field), () -> add(field));
+    }
+
     fields.add(field);
     fieldBytes += sizeOf(field);
   }
 
   /** Exchanges the value of a field; its expiry stays. */
   void setValue(HashField field, ByteRange value) {
-    if (field.value.length == value.length() && mayOverwrite()) {
+    if (field.value.length == value.length() && loan == null && mayOverwrite()) {
       System.arraycopy(value.array(), value.offset(), field.value, 0, value.length());
     } else {
-      fieldBytes -= sizeOf(field);
-      field.value = value.copy();
-      fieldBytes += sizeOf(field);
+      replaceValue(field, value.copy());
     }
+  }
+
+  private void replaceValue(HashField field, byte[] value) {
+    if (loan != null) {
+      byte[] old = field.value;
+      loan.record(() -> replaceValue(field, old), () -> replaceValue(field, value));
+    }
+    fieldBytes -= sizeOf(field);
+    field.value = value;
+    fieldBytes += sizeOf(field);
   }
 
   private boolean mayOverwrite() {
@@ -83,6 +88,10 @@ final class FieldTable {
 
   void remove(HashField field) {
     persist(field);
+    if (loan != null) {
+      loan.record(() -> add(field), () -> remove(field));
+    }
+
     fields.remove(field);
     fieldBytes -= sizeOf(field);
   }
@@ -110,14 +119,26 @@ final class FieldTable {
       expiries = times;
     }
     if (field instanceof ExpiringField expiring) {
+      saveExpiry(expiring);
       times.update(expiring, timeMs);
       return;
     }
-    fields.remove(field);
-    fieldBytes -= sizeOf(field);
+    remove(field);
     ExpiringField expiring = new ExpiringField(field.key, field.hash, field.value);
     add(expiring);
-    times.update(expiring, timeMs);
+    expireAt(expiring, timeMs);
+  }
+
+  private void saveExpiry(ExpiringField field) {
+    if (loan != null) {
+      loan.save(
+          () -> {
+            long timeMs = expireAtMs(field);
+            return timeMs == HashValue.NO_EXPIRY
+                ? () -> persist(field)
+                : () -> expireAt(field, timeMs);
+          });
+    }
   }
 
   /** Makes a field permanent; false if it was. */
@@ -126,6 +147,7 @@ final class FieldTable {
     if (times == null || !(field instanceof ExpiringField expiring) || expiring.place < 0) {
       return false;
     }
+    saveExpiry(expiring);
     times.remove(expiring);
     return true;
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Names and values go in and out as ranges; what is returned or visited is valid until the next
  * change. Shard thread only.
  */
-public final class HashValue extends Value {
+public final class HashValue extends Value implements Lendable {
 
   /** The expiry of a field that does not expire. */
   public static final long NO_EXPIRY = DueHeap.NO_TIME;
@@ -115,7 +115,6 @@ public final class HashValue extends Value {
       unpack(packed);
     }
     FieldTable table = table();
-    table.changing(name);
     HashField field = table.find(name);
     if (field == null) {
       table.add(name, value);
@@ -168,7 +167,6 @@ public final class HashValue extends Value {
       if (field == null) {
         return false;
       }
-      table().changing(name);
       table().remove(field);
     }
     count--;
@@ -220,8 +218,24 @@ public final class HashValue extends Value {
     return false;
   }
 
-  void lend(@Nullable MemberLoan loan) {
+  @Override
+  public boolean isLendable() {
+    return fields instanceof FieldTable;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan loan) {
     table().loan = loan;
+  }
+
+  @Override
+  public Runnable capture() {
+    boolean wasSmall = table().small;
+    int oldCount = count;
+    return () -> {
+      count = oldCount;
+      table().small = wasSmall;
+    };
   }
 
   // --- expiry of fields
@@ -261,7 +275,6 @@ public final class HashValue extends Value {
     if (field == null) {
       throw new IllegalStateException("an expiry for a field that is not there");
     }
-    table().changing(name);
     table().expireAt(field, expireAtMs);
   }
 
@@ -271,7 +284,6 @@ public final class HashValue extends Value {
       return false;
     }
     HashField field = table().find(name);
-    table().changing(name);
     return field != null && table().persist(field);
   }
 

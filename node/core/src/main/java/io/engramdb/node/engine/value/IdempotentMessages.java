@@ -83,6 +83,8 @@ public final class IdempotentMessages {
   /** Bytes of producers and messages. */
   private long contentBytes;
 
+  @Nullable ValueLoan loan;
+
   /** For how long a message is remembered. */
   public int seconds() {
     return seconds;
@@ -105,25 +107,46 @@ public final class IdempotentMessages {
 
   /** Sets the counters, as a file has them. */
   public void count(long newAdded, long newDuplicates) {
+    saveCounters();
     added = newAdded;
     duplicates = newDuplicates;
   }
 
   /** A message came again. */
   public void duplicate() {
+    saveCounters();
     duplicates++;
   }
 
   /** Sets for how long and how much is remembered; if that is new, everything is forgotten. */
   public void configure(int newSeconds, int newMaxMessages) {
     if (newSeconds != seconds || newMaxMessages != maxMessages) {
+      saveCounters();
       seconds = newSeconds;
       maxMessages = newMaxMessages;
-      producers.clear();
-      first = null;
-      last = null;
-      contentBytes = 0;
+      while (first != null) {
+        remove(first);
+      }
     }
+  }
+
+  private void saveCounters() {
+    if (loan != null) {
+      loan.saveOnce(this, this::captureCounters);
+    }
+  }
+
+  private Runnable captureCounters() {
+    int oldSeconds = seconds;
+    int oldMaxMessages = maxMessages;
+    long oldAdded = added;
+    long oldDuplicates = duplicates;
+    return () -> {
+      seconds = oldSeconds;
+      maxMessages = oldMaxMessages;
+      added = oldAdded;
+      duplicates = oldDuplicates;
+    };
   }
 
   // --- asking
@@ -191,30 +214,21 @@ public final class IdempotentMessages {
     Producer producer = producer(producerName);
     if (producer == null) {
       producer = new Producer(producerName.copy());
-      producers.add(producer);
+      index(producer);
     } else {
-      contentBytes -= producer.sizeBytes();
       unlink(producer);
     }
-    append(producer);
+    link(producer, last);
     Message present = message(producer, id);
     if (present != null) {
       forget(producer, present);
     }
-    Message message = new Message(id.copy(), entry);
-    producer.messages.add(message);
-    Message newest = producer.newest;
-    if (newest == null) {
-      producer.oldest = message;
-    } else {
-      newest.newer = message;
-    }
-    producer.newest = message;
-    contentBytes += sizeOf(message);
+    insert(producer, producer.newest, new Message(id.copy(), entry));
     while (producer.messages.size() > maxMessages && producer.oldest != null) {
       forget(producer, producer.oldest);
     }
-    contentBytes += producer.sizeBytes();
+
+    saveCounters();
     added++;
   }
 
@@ -222,11 +236,37 @@ public final class IdempotentMessages {
     return MESSAGE_BYTES + HeapSize.ofArray(message.key.length);
   }
 
-  /** Forgets one message; the producer stays, and its own bytes are the caller's to settle. */
+  /** Forgets one message; the producer stays. */
   private void forget(Producer producer, Message message) {
     Message older = null;
     for (Message each = producer.oldest; each != message && each != null; each = each.newer) {
       older = each;
+    }
+    extract(producer, older, message);
+  }
+
+  private void insert(Producer producer, @Nullable Message older, Message message) {
+    if (loan != null) {
+      loan.record(() -> extract(producer, older, message), () -> insert(producer, older, message));
+    }
+    if (older == null) {
+      message.newer = producer.oldest;
+      producer.oldest = message;
+    } else {
+      message.newer = older.newer;
+      older.newer = message;
+    }
+    if (message.newer == null) {
+      producer.newest = message;
+    }
+    contentBytes -= producer.sizeBytes();
+    producer.messages.add(message);
+    contentBytes += producer.sizeBytes() + sizeOf(message);
+  }
+
+  private void extract(Producer producer, @Nullable Message older, Message message) {
+    if (loan != null) {
+      loan.record(() -> insert(producer, older, message), () -> extract(producer, older, message));
     }
     if (older == null) {
       producer.oldest = message.newer;
@@ -236,8 +276,9 @@ public final class IdempotentMessages {
     if (producer.newest == message) {
       producer.newest = older;
     }
+    contentBytes -= producer.sizeBytes() + sizeOf(message);
     producer.messages.remove(message);
-    contentBytes -= sizeOf(message);
+    contentBytes += producer.sizeBytes();
   }
 
   /**
@@ -248,44 +289,76 @@ public final class IdempotentMessages {
   public void forgetOver(long nowMs) {
     Producer silent = first;
     while (silent != null && silent.newest != null && isOver(silent.newest, nowMs)) {
-      for (Message each = silent.oldest; each != null; each = each.newer) {
-        contentBytes -= sizeOf(each);
-      }
-      contentBytes -= silent.sizeBytes();
-      unlink(silent);
-      producers.remove(silent);
+      remove(silent);
       silent = first;
     }
     Producer recent = last;
     if (recent != null && recent.oldest != null && isOver(recent.oldest, nowMs)) {
-      contentBytes -= recent.sizeBytes();
+
       while (recent.oldest != null && isOver(recent.oldest, nowMs)) {
         forget(recent, recent.oldest);
       }
       if (recent.oldest == null) {
-        unlink(recent);
-        producers.remove(recent);
-      } else {
-        contentBytes += recent.sizeBytes();
+        remove(recent);
       }
     }
   }
 
-  private void append(Producer producer) {
-    Producer before = last;
+  private void remove(Producer producer) {
+    unlink(producer);
+    unindex(producer);
+  }
+
+  private void index(Producer producer) {
+    if (loan != null) {
+      loan.record(() -> unindex(producer), () -> index(producer));
+    }
+    producers.add(producer);
+    contentBytes += sizeWithMessages(producer);
+  }
+
+  private void unindex(Producer producer) {
+    if (loan != null) {
+      loan.record(() -> index(producer), () -> unindex(producer));
+    }
+    producers.remove(producer);
+    contentBytes -= sizeWithMessages(producer);
+  }
+
+  private static long sizeWithMessages(Producer producer) {
+    long bytes = producer.sizeBytes();
+    for (Message each = producer.oldest; each != null; each = each.newer) {
+      bytes += sizeOf(each);
+    }
+    return bytes;
+  }
+
+  private void link(Producer producer, @Nullable Producer before) {
+    if (loan != null) {
+      loan.record(() -> unlink(producer), () -> link(producer, before));
+    }
+    Producer after = before == null ? first : before.after;
     producer.before = before;
-    producer.after = null;
+    producer.after = after;
     if (before == null) {
       first = producer;
     } else {
       before.after = producer;
     }
-    last = producer;
+    if (after == null) {
+      last = producer;
+    } else {
+      after.before = producer;
+    }
   }
 
   private void unlink(Producer producer) {
     Producer before = producer.before;
     Producer after = producer.after;
+    if (loan != null) {
+      loan.record(() -> link(producer, before), () -> unlink(producer));
+    }
+
     if (before == null) {
       first = after;
     } else {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * listTypeTryConversion}), so that OBJECT ENCODING agrees. Both ends O(1), an index O(chunks),
  * found from the nearer end. Shard thread only.
  */
-public final class ListValue extends Value {
+public final class ListValue extends Value implements Lendable {
 
   private static final int OWN_BYTES = 40;
 
@@ -68,6 +68,18 @@ public final class ListValue extends Value {
       total += chunks.get(i).formatBytes();
     }
     return total;
+  }
+
+  /** Takes a chunk out of {@link #chunkBytes}. The caller changes it and adds it again. */
+  private void beginChange(Listpack chunk) {
+    save(chunk);
+    chunkBytes -= chunk.sizeBytes();
+  }
+
+  private void save(Listpack chunk) {
+    if (chunks.loan != null) {
+      chunk.saveTo(chunks.loan);
+    }
   }
 
   // --- limits
@@ -159,7 +171,7 @@ public final class ListValue extends Value {
       head = chunkBeside(head, false, limits);
       chunks.insert(0, head);
     } else {
-      chunkBytes -= head.sizeBytes();
+      beginChange(head);
     }
     head.prepend(element);
     chunkBytes += head.sizeBytes();
@@ -172,7 +184,7 @@ public final class ListValue extends Value {
       tail = chunkBeside(tail, true, limits);
       chunks.insert(chunks.count(), tail);
     } else {
-      chunkBytes -= tail.sizeBytes();
+      beginChange(tail);
     }
     tail.append(element);
     chunkBytes += tail.sizeBytes();
@@ -193,7 +205,7 @@ public final class ListValue extends Value {
     }
     Listpack tail = chunks.get(chunks.count() - 1);
     Listpack chunk = Listpack.copyOfFormat(listpack, sizeBytes, elements);
-    chunkBytes -= tail.sizeBytes();
+    beginChange(tail);
     tail.close();
     chunks.insert(chunks.count(), chunk);
     chunkBytes += tail.sizeBytes() + chunk.sizeBytes();
@@ -209,7 +221,7 @@ public final class ListValue extends Value {
     if (full == null) {
       return new Listpack();
     }
-    chunkBytes -= full.sizeBytes();
+    beginChange(full);
     full.close();
     chunkBytes += full.sizeBytes();
     if (chunks.count() < CHUNKS_OF_LONG_LIST) {
@@ -243,6 +255,7 @@ public final class ListValue extends Value {
         left -= head.count();
         emptied++;
       } else {
+        save(head);
         head.removeFirst(left);
         chunkBytes += head.sizeBytes();
         left = 0;
@@ -263,6 +276,7 @@ public final class ListValue extends Value {
         left -= tail.count();
         kept--;
       } else {
+        save(tail);
         tail.removeLast(left);
         chunkBytes += tail.sizeBytes();
         left = 0;
@@ -364,7 +378,7 @@ public final class ListValue extends Value {
     locate(index);
     Listpack chunk = chunks.get(foundChunk);
     boolean wasLarge = chunk.count() == 1 && chunk.formatBytes() > LARGE_ELEMENT_BYTES;
-    chunkBytes -= chunk.sizeBytes();
+    beginChange(chunk);
     chunk.replace(foundPlace, element);
     chunkBytes += chunk.sizeBytes();
     if (chunked && chunk.count() > 1 && element.length() > LARGE_ELEMENT_BYTES) {
@@ -378,7 +392,7 @@ public final class ListValue extends Value {
   private void isolate(int index) {
     locate(index);
     Listpack chunk = chunks.get(foundChunk);
-    chunkBytes -= chunk.sizeBytes();
+    beginChange(chunk);
     Listpack alone = chunk.split(foundPlace);
     Listpack rest = alone.split(alone.next(alone.first()));
     int at = foundChunk;
@@ -436,7 +450,7 @@ public final class ListValue extends Value {
     Listpack chunk = chunks.get(at);
     int gap = after ? chunk.next(place) : place;
     if (!chunked || takes(chunk, element, limits)) {
-      chunkBytes -= chunk.sizeBytes();
+      beginChange(chunk);
       chunk.insert(gap, element);
       chunkBytes += chunk.sizeBytes();
       return;
@@ -452,7 +466,7 @@ public final class ListValue extends Value {
       neighbour = new Listpack();
       chunks.insert(atTail ? at + 1 : at, neighbour);
     } else {
-      chunkBytes -= neighbour.sizeBytes();
+      beginChange(neighbour);
     }
     if (atTail) {
       neighbour.prepend(element);
@@ -466,7 +480,7 @@ public final class ListValue extends Value {
   private void insertBySplitting(
       int at, int gap, boolean after, ByteRange element, ValueLimits limits) {
     Listpack front = chunks.get(at);
-    chunkBytes -= front.sizeBytes();
+    beginChange(front);
     Listpack back = front.split(gap);
     if (after) {
       back.prepend(element);
@@ -502,6 +516,7 @@ public final class ListValue extends Value {
     Listpack first = chunks.get(at);
     Listpack second = chunks.get(at + 1);
     chunkBytes -= first.sizeBytes() + second.sizeBytes();
+    save(first);
     first.appendAll(second);
     chunkBytes += first.sizeBytes();
     chunks.removeRange(at + 1, at + 2);
@@ -537,10 +552,11 @@ public final class ListValue extends Value {
     return removed;
   }
 
-  private static int removeForwards(Listpack chunk, ByteRange element, int limit) {
+  private int removeForwards(Listpack chunk, ByteRange element, int limit) {
     int removed = 0;
     int place = chunk.find(element, chunk.first());
     while (place >= 0) {
+      save(chunk);
       place = chunk.remove(place);
       removed++;
       place = removed == limit ? -1 : chunk.find(element, place);
@@ -548,12 +564,13 @@ public final class ListValue extends Value {
     return removed;
   }
 
-  private static int removeBackwards(Listpack chunk, ByteRange element, int limit) {
+  private int removeBackwards(Listpack chunk, ByteRange element, int limit) {
     int removed = 0;
     int place = chunk.end();
     while (place != chunk.first() && removed < limit) {
       place = chunk.previous(place);
       if (chunk.matches(place, element)) {
+        save(chunk);
         place = chunk.remove(place);
         removed++;
       }
@@ -562,6 +579,30 @@ public final class ListValue extends Value {
   }
 
   // --- as a value
+
+  @Override
+  public boolean isLendable() {
+    return chunked;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan loan) {
+    chunks.loan = loan;
+  }
+
+  @Override
+  public Runnable capture() {
+    Runnable restoreRow = chunks.capture();
+    boolean oldChunked = chunked;
+    int oldSize = size;
+    long oldChunkBytes = chunkBytes;
+    return () -> {
+      chunked = oldChunked;
+      size = oldSize;
+      chunkBytes = oldChunkBytes;
+      restoreRow.run();
+    };
+  }
 
   @Override
   public ValueType type() {

@@ -52,6 +52,9 @@ final class Listpack {
   /** Arrays up to this size do not shrink. */
   private static final int SMALL_ARRAY_BYTES = 64;
 
+  /** The largest limit of a list's chunks. */
+  private static final int MAX_CHUNK_BYTES = 1 << 16;
+
   private static final byte[] EMPTY = new byte[0];
 
   private byte[] bytes = EMPTY;
@@ -103,6 +106,24 @@ final class Listpack {
     copy.end = end;
     copy.count = count;
     return copy;
+  }
+
+  /** Lets a loan share the array, so that the next change copies it. */
+  void saveTo(ValueLoan loan) {
+    if (loan.saveOnce(this, this::capture)) {
+      // A larger array usually holds one element, and is dropped instead of copied.
+      loan.charge(Math.min(bytes.length, MAX_CHUNK_BYTES));
+    }
+  }
+
+  private Runnable capture() {
+    Listpack old = copy();
+    return () -> {
+      bytes = old.bytes;
+      start = old.start;
+      end = old.end;
+      count = old.count;
+    };
   }
 
   /** The array that copies share. It must not be changed. */

@@ -56,6 +56,11 @@ public abstract non-sealed class ModuleValue extends Value {
     return false;
   }
 
+  /** A copy that is used only while this value stays unchanged, and so may read its caches. */
+  public Value copyForDraft() {
+    return copy();
+  }
+
   /**
    * Whether a cache inside the value, such as an index, is incomplete. The shard builds it for a
    * value that it loads or adds, and after {@code Keyspace.requestUpkeep}.

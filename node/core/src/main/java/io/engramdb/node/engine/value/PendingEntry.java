@@ -92,6 +92,19 @@ public final class PendingEntry extends IdIndex.Keyed {
     deliveryCount = count;
   }
 
+  Runnable capture() {
+    StreamConsumer oldConsumer = consumer;
+    Turn oldTurn = turn;
+    long oldDeliveredMs = deliveredMs;
+    long oldDeliveryCount = deliveryCount;
+    return () -> {
+      consumer = oldConsumer;
+      turn = oldTurn;
+      deliveredMs = oldDeliveredMs;
+      deliveryCount = oldDeliveryCount;
+    };
+  }
+
   void writeTo(ValueOutput out) {
     out.id(id());
     out.number(deliveredMs);

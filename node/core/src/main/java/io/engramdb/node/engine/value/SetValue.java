@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Members that are integers are shown as such by the small forms; a table shows text only. Shard
  * thread only.
  */
-public final class SetValue extends Value {
+public final class SetValue extends Value implements Lendable {
 
   private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 24;
 
@@ -34,7 +34,7 @@ public final class SetValue extends Value {
   /** Bytes of the table's members. */
   private long tableBytes;
 
-  @Nullable MemberLoan loan;
+  private @Nullable ValueLoan loan;
 
   public SetValue() {
     this(new IntegerSet(), null);
@@ -306,17 +306,29 @@ public final class SetValue extends Value {
     if (contains(array, offset, length)) {
       return false;
     }
-    if (loan != null) {
-      loan.changing(new ByteRange(array, offset, length));
-    }
+
     insert(new ByteRange(array, offset, length).copy());
     return true;
   }
 
   private void insert(byte[] member) {
-    SetMember added = new SetMember(member);
-    table().add(added);
-    tableBytes += sizeOf(added);
+    link(new SetMember(member));
+  }
+
+  private void link(SetMember member) {
+    if (loan != null) {
+      loan.record(() -> unlink(member), () -> link(member));
+    }
+    table().add(member);
+    tableBytes += sizeOf(member);
+  }
+
+  private void unlink(SetMember member) {
+    if (loan != null) {
+      loan.record(() -> link(member), () -> unlink(member));
+    }
+    table().remove(member);
+    tableBytes -= sizeOf(member);
   }
 
   /** Removes a member; false if there is none. The owner removes a set that became empty. */
@@ -329,11 +341,7 @@ public final class SetValue extends Value {
       if (found == null) {
         return false;
       }
-      if (loan != null) {
-        loan.changing(member);
-      }
-      table.remove(found);
-      tableBytes -= sizeOf(found);
+      unlink(found);
       return true;
     }
     if (packed != null) {
@@ -353,6 +361,16 @@ public final class SetValue extends Value {
   }
 
   // --- as a value
+
+  @Override
+  public boolean isLendable() {
+    return table != null;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
 
   @Override
   public void preload(int[] hashes, int count) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Members stand in order of their scores, equal ones in the order of their bytes; the first has
  * rank 0. Scores are never NaN. Shard thread only.
  */
-public final class SortedSetValue extends Value {
+public final class SortedSetValue extends Value implements Lendable {
 
   private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 24;
 
@@ -36,7 +36,7 @@ public final class SortedSetValue extends Value {
   /** Bytes of the table's entries. */
   private long tableBytes;
 
-  @Nullable MemberLoan loan;
+  private @Nullable ValueLoan loan;
 
   public int size() {
     return packed != null ? packed.count() : tree().size();
@@ -191,14 +191,10 @@ public final class SortedSetValue extends Value {
         && small.usedBytes() + (long) length + 16 <= PackedScores.MAX_BYTES;
   }
 
-  private void changing(SortedEntry entry) {
-    if (loan != null) {
-      loan.changing(ByteRange.of(entry.key));
-    }
-  }
-
   private void insert(SortedEntry entry) {
-    changing(entry);
+    if (loan != null) {
+      loan.record(() -> remove(entry), () -> insert(entry));
+    }
     table().add(entry);
     tree().insert(entry);
     tableBytes += sizeOf(entry);
@@ -213,11 +209,18 @@ public final class SortedSetValue extends Value {
     }
     SortedEntry entry = find(array, offset, length);
     if (entry != null) {
-      changing(entry);
-      tree().remove(entry);
-      entry.score = score;
-      tree().insert(entry);
+      setScore(entry, score);
     }
+  }
+
+  private void setScore(SortedEntry entry, double score) {
+    if (loan != null) {
+      double old = entry.score;
+      loan.record(() -> setScore(entry, old), () -> setScore(entry, score));
+    }
+    tree().remove(entry);
+    entry.score = score;
+    tree().insert(entry);
   }
 
   private void unpack(int expected) {
@@ -257,7 +260,10 @@ public final class SortedSetValue extends Value {
   }
 
   private void remove(SortedEntry entry) {
-    changing(entry);
+    if (loan != null) {
+      loan.record(() -> insert(entry), () -> remove(entry));
+    }
+
     tree().remove(entry);
     table().remove(entry);
     tableBytes -= sizeOf(entry);
@@ -277,6 +283,16 @@ public final class SortedSetValue extends Value {
   }
 
   // --- as a value
+
+  @Override
+  public boolean isLendable() {
+    return table != null;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
 
   @Override
   public void preload(int[] hashes, int count) {

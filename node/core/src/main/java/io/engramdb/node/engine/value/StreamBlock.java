@@ -55,6 +55,17 @@ final class StreamBlock extends IdIndex.Keyed {
     return pack;
   }
 
+  /** To be called before the block of a lent stream changes. */
+  void saveTo(ValueLoan loan) {
+    pack.saveTo(loan);
+    loan.saveOnce(this, this::capture);
+  }
+
+  private Runnable capture() {
+    int oldDeletedFrontBytes = deletedFrontBytes;
+    return () -> deletedFrontBytes = oldDeletedFrontBytes;
+  }
+
   StreamBlock copy() {
     return new StreamBlock(ms, seq, pack.copy());
   }

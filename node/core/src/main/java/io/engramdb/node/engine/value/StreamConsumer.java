@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One consumer of a group with what it has not acknowledged. When it was seen and active is known
- * exactly on the primary; a replica knows only the times of records that tell of it.
+ * exactly on the primary; a replica knows only the times of records that tell of it. Commands set
+ * both through its group.
  */
 public final class StreamConsumer {
 
@@ -36,5 +37,14 @@ public final class StreamConsumer {
   /** The first entry from that id on that it has not acknowledged, or null. */
   public @Nullable PendingEntry firstPending(StreamId from) {
     return pending.ceiling(from.ms(), from.seq());
+  }
+
+  Runnable captureTimes() {
+    long oldSeenMs = seenMs;
+    long oldActiveMs = activeMs;
+    return () -> {
+      seenMs = oldSeenMs;
+      activeMs = oldActiveMs;
+    };
   }
 }

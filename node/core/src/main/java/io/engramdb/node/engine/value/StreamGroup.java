@@ -34,7 +34,7 @@ public final class StreamGroup {
   private int undeliveredCount;
   private final TreeMap<Bytes, StreamConsumer> consumers = new TreeMap<>();
 
-  /** The newest entry that was delivered. */
+  /** The newest entry that was delivered. Only {@link #moveTo} sets this and the next field. */
   public StreamId lastId;
 
   /** Entries read since the stream began, or {@link #UNKNOWN}. */
@@ -45,11 +45,10 @@ public final class StreamGroup {
     this.name = name;
     this.lastId = lastId;
     this.entriesRead = entriesRead;
-    stream.grown(OWN_BYTES + name.length());
   }
 
-  StreamGroup copyInto(StreamValue other) {
-    StreamGroup copy = new StreamGroup(other, name, lastId, entriesRead);
+  void copyInto(StreamValue other) {
+    StreamGroup copy = other.addGroup(name, lastId, entriesRead);
     for (StreamConsumer consumer : consumers.values()) {
       StreamConsumer twin = copy.addConsumer(consumer.name(), consumer.seenMs);
       twin.activeMs = consumer.activeMs;
@@ -66,14 +65,46 @@ public final class StreamGroup {
     for (PendingEntry entry : released()) {
       copy.release(entry.id(), null, entry.deliveryCount());
     }
-    return copy;
   }
 
   public Bytes name() {
     return name;
   }
 
+  public void moveTo(StreamId newLastId, long newEntriesRead) {
+    if (stream.loan != null) {
+      stream.loan.saveOnce(this, this::capturePosition);
+    }
+    lastId = newLastId;
+    entriesRead = newEntriesRead;
+  }
+
+  private Runnable capturePosition() {
+    StreamId oldLastId = lastId;
+    long oldEntriesRead = entriesRead;
+    return () -> {
+      lastId = oldLastId;
+      entriesRead = oldEntriesRead;
+    };
+  }
+
   // --- consumers
+
+  public void setSeen(StreamConsumer consumer, long nowMs) {
+    saveTimes(consumer);
+    consumer.seenMs = nowMs;
+  }
+
+  public void setActive(StreamConsumer consumer, long nowMs) {
+    saveTimes(consumer);
+    consumer.activeMs = nowMs;
+  }
+
+  private void saveTimes(StreamConsumer consumer) {
+    if (stream.loan != null) {
+      stream.loan.saveOnce(consumer, consumer::captureTimes);
+    }
+  }
 
   /** In the order of their names. */
   public Collection<StreamConsumer> consumers() {
@@ -87,20 +118,28 @@ public final class StreamGroup {
   /** Adds a consumer that is not there. */
   public StreamConsumer addConsumer(Bytes consumerName, long nowMs) {
     StreamConsumer consumer = new StreamConsumer(consumerName, nowMs);
-    consumers.put(consumerName, consumer);
-    stream.grown(StreamConsumer.OWN_BYTES + consumerName.length());
+    link(consumer);
     return consumer;
+  }
+
+  private void link(StreamConsumer consumer) {
+    if (stream.loan != null) {
+      stream.loan.record(() -> removeConsumer(consumer), () -> link(consumer));
+    }
+    consumers.put(consumer.name(), consumer);
+    stream.grown(StreamConsumer.OWN_BYTES + consumer.name().length());
   }
 
   /** Removes a consumer; what it has not acknowledged is pending no more. */
   public void removeConsumer(StreamConsumer consumer) {
     IdIndex<PendingEntry> its = consumer.pending;
-    for (PendingEntry entry = its.first(); entry != null; entry = its.after(entry)) {
-      pending.remove(entry);
-      leaveTurn(entry);
-      countUndelivered(entry, -1);
+    for (PendingEntry entry = its.last(); entry != null; entry = its.last()) {
+      acknowledge(entry);
     }
-    stream.pendingAdded(-its.size());
+    if (stream.loan != null) {
+      stream.loan.record(() -> link(consumer), () -> removeConsumer(consumer));
+    }
+
     consumers.remove(consumer.name());
     stream.grown(-(StreamConsumer.OWN_BYTES + (long) consumer.name().length()));
   }
@@ -141,13 +180,11 @@ public final class StreamGroup {
       long deliveryCount) {
     if (present == null) {
       PendingEntry added = new PendingEntry(id, consumer, deliveredMs, deliveryCount);
-      pending.add(added);
-      consumer.pending.add(added);
-      stream.pendingAdded(1);
-      takeTurn(added);
-      countUndelivered(added, 1);
+      save(added);
+      link(added);
       return added;
     }
+    save(present);
     countUndelivered(present, -1);
     if (present.consumer != consumer) {
       leaveConsumer(present);
@@ -158,6 +195,44 @@ public final class StreamGroup {
     takeTurn(present);
     countUndelivered(present, 1);
     return present;
+  }
+
+  /** Enters an entry into all indexes. It keeps its turn if it has one. */
+  private void link(PendingEntry entry) {
+    pending.add(entry);
+    stream.pendingAdded(1);
+    if (entry.consumer == null) {
+      releasedCount++;
+    } else {
+      entry.consumer.pending.add(entry);
+      countUndelivered(entry, 1);
+    }
+    if (turns != null && entry.turn != null) {
+      turns.add(entry.turn);
+      stream.grown(PendingEntry.Turn.SIZE_BYTES);
+    } else {
+      takeTurn(entry);
+    }
+  }
+
+  private void save(PendingEntry entry) {
+    if (stream.loan != null) {
+      stream.loan.save(() -> capture(entry));
+    }
+  }
+
+  private Runnable capture(PendingEntry entry) {
+    boolean wasPending = pending.get(entry.ms, entry.seq) != null;
+    Runnable restoreFields = entry.capture();
+    return () -> {
+      if (pending.get(entry.ms, entry.seq) != null) {
+        acknowledge(entry);
+      }
+      restoreFields.run();
+      if (wasPending) {
+        link(entry);
+      }
+    };
   }
 
   private void countUndelivered(PendingEntry entry, int change) {
@@ -188,9 +263,11 @@ public final class StreamGroup {
     PendingEntry entry = present;
     if (entry == null) {
       entry = new PendingEntry(id, null, 0, 0);
+      save(entry);
       pending.add(entry);
       stream.pendingAdded(1);
     } else {
+      save(entry);
       countUndelivered(entry, -1);
       leaveConsumer(entry);
       entry.consumer = null;
@@ -247,7 +324,8 @@ public final class StreamGroup {
   }
 
   /**
-   * Keeps in mind from now on whose turn it is. To be called with an edit: the value grows by it.
+   * Keeps in mind from now on whose turn it is. To be called with an edit: the value grows by it. A
+   * loan does not undo this, or each one would build the index again.
    */
   public void rememberTurns() {
     if (turns == null) {
@@ -305,6 +383,7 @@ public final class StreamGroup {
 
   /** The entry is acknowledged, or its entry in the stream has gone. */
   public void acknowledge(PendingEntry entry) {
+    save(entry);
     leaveTurn(entry);
     countUndelivered(entry, -1);
     pending.remove(entry);
@@ -387,19 +466,7 @@ public final class StreamGroup {
 
   private void readPending(ValueInput in, @Nullable StreamConsumer consumer) {
     for (int left = in.count(); left > 0; left--) {
-      PendingEntry entry = PendingEntry.readFrom(in, consumer);
-      pending.add(entry);
-      stream.pendingAdded(1);
-      if (consumer == null) {
-        releasedCount++;
-      } else {
-        consumer.pending.add(entry);
-        countUndelivered(entry, 1);
-      }
-      if (turns != null && entry.turn != null) {
-        turns.add(entry.turn);
-        stream.grown(PendingEntry.Turn.SIZE_BYTES);
-      }
+      link(PendingEntry.readFrom(in, consumer));
     }
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the counters follow Redis {@code t_stream.c} (Salvatore Sanfilippo, Itamar Haber). Shard thread
  * only.
  */
-public final class StreamValue extends Value {
+public final class StreamValue extends Value implements Lendable {
   /**
    * Writing or reading a snapshot copies a block twice, and all pending entries. The memory budget
    * has room for that in ordinary streams. Larger blocks and further pending entries are charged
@@ -60,10 +60,14 @@ public final class StreamValue extends Value {
   /** Of the tree that upstream has; an empty one is a root. */
   private long radixTreeNodes = 1;
 
-  /** Bytes of blocks and groups. */
+  /** Bytes of blocks. */
   private long contentBytes;
 
+  private long groupBytes;
+
   private long pendingCount;
+
+  @Nullable ValueLoan loan;
 
   /** Entries that are not deleted. */
   public long length() {
@@ -122,7 +126,7 @@ public final class StreamValue extends Value {
   }
 
   void grown(long bytes) {
-    contentBytes += bytes;
+    groupBytes += bytes;
   }
 
   /** Sets counters (XSETID). */
@@ -130,6 +134,14 @@ public final class StreamValue extends Value {
     lastId = newLastId;
     entriesAdded = newEntriesAdded;
     maxDeletedId = newMaxDeletedId;
+  }
+
+  /** Takes a block out of {@link #contentBytes}. The caller changes it and adds it again. */
+  private void beginChange(StreamBlock block) {
+    if (loan != null) {
+      block.saveTo(loan);
+    }
+    contentBytes -= block.sizeBytes();
   }
 
   // --- adding
@@ -146,7 +158,7 @@ public final class StreamValue extends Value {
       block = null;
     }
     if (block != null && isFull(block, fields, limits)) {
-      contentBytes -= block.sizeBytes();
+      beginChange(block);
       block.close();
       contentBytes += block.sizeBytes();
       block = null;
@@ -155,7 +167,7 @@ public final class StreamValue extends Value {
       block = new StreamBlock(id, fields);
       index(block);
     } else {
-      contentBytes -= block.sizeBytes();
+      beginChange(block);
     }
     block.append(id, fields);
     if (block.formatBytes() >= blockLimitBytes(limits)) {
@@ -189,7 +201,7 @@ public final class StreamValue extends Value {
     }
     StreamBlock previous = blocks.last();
     if (previous != null) {
-      contentBytes -= previous.sizeBytes();
+      beginChange(previous);
       previous.close();
       contentBytes += previous.sizeBytes();
     }
@@ -439,7 +451,7 @@ public final class StreamValue extends Value {
     if (block.count() == 1) {
       removeBlock(block);
     } else {
-      contentBytes -= block.sizeBytes();
+      beginChange(block);
       block.delete(place);
       contentBytes += block.sizeBytes();
     }
@@ -529,7 +541,7 @@ public final class StreamValue extends Value {
   }
 
   private void unindexFirst(int count) {
-    if (count > blocks.size() / COUNTED_BLOCKS_PER_UPDATE) {
+    if (loan == null && count > blocks.size() / COUNTED_BLOCKS_PER_UPDATE) {
       blocks.removeFirst(count);
       radixTreeNodes = countedNodes();
       return;
@@ -621,7 +633,7 @@ public final class StreamValue extends Value {
     if (removed <= ids.size() - from && blockOf(ids.get(from + removed - 1)) == block) {
       removeBlock(block);
     } else {
-      contentBytes -= block.sizeBytes();
+      beginChange(block);
       removed = block.deleteAll(ids.subList(from, ids.size()));
       Invariant.check(removed > 0, "an entry to remove is absent");
       contentBytes += block.sizeBytes();
@@ -636,7 +648,7 @@ public final class StreamValue extends Value {
   }
 
   private int trimWithin(StreamBlock block, StreamTrim trim) {
-    contentBytes -= block.sizeBytes();
+    beginChange(block);
     int removed = 0;
     for (int at = block.firstCandidate(); at < block.end(); at = block.nextEntry(at)) {
       if (!isNeeded(block.idAt(at), trim)) {
@@ -671,14 +683,26 @@ public final class StreamValue extends Value {
   /** Adds a group that is not there. */
   public StreamGroup addGroup(Bytes name, StreamId from, long entriesRead) {
     StreamGroup group = new StreamGroup(this, name, from, entriesRead);
-    groups.put(name, group);
+    link(group);
     return group;
   }
 
+  private void link(StreamGroup group) {
+    if (loan != null) {
+      loan.record(() -> removeGroup(group), () -> link(group));
+    }
+    groups.put(group.name(), group);
+    pendingCount += group.pendingCount();
+    groupBytes += group.sizeBytes();
+  }
+
   public void removeGroup(StreamGroup group) {
+    if (loan != null) {
+      loan.record(() -> link(group), () -> removeGroup(group));
+    }
     groups.remove(group.name());
     pendingCount -= group.pendingCount();
-    contentBytes -= group.sizeBytes();
+    groupBytes -= group.sizeBytes();
   }
 
   /** Whether a group has that entry pending or has not read so far; it need not be there. */
@@ -693,13 +717,14 @@ public final class StreamValue extends Value {
 
   /** An entry was delivered to a group for the first time: the group has read that far. */
   public void advance(StreamGroup group, StreamId id) {
+    long read = group.entriesRead;
     boolean isInside = group.lastId.compareTo(firstId) >= 0;
     if (group.entriesRead != StreamGroup.UNKNOWN && isInside && !hasGapFrom(group.lastId)) {
-      group.entriesRead = counted(group.entriesRead);
+      read = counted(read);
     } else if (entriesAdded > 0) {
-      group.entriesRead = entriesUpTo(id);
+      read = entriesUpTo(id);
     }
-    group.lastId = id;
+    group.moveTo(id, read);
   }
 
   /** One more; clients may have set a counter to the end of its range, where it stays. */
@@ -759,6 +784,36 @@ public final class StreamValue extends Value {
 
   // --- as a value
 
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+    if (messages != null) {
+      messages.loan = newLoan;
+    }
+  }
+
+  @Override
+  public Runnable capture() {
+    long oldLength = length;
+    StreamId oldFirstId = firstId;
+    StreamId oldLastId = lastId;
+    StreamId oldMaxDeletedId = maxDeletedId;
+    long oldEntriesAdded = entriesAdded;
+    long oldRadixTreeNodes = radixTreeNodes;
+    long oldContentBytes = contentBytes;
+    IdempotentMessages oldMessages = messages;
+    return () -> {
+      length = oldLength;
+      firstId = oldFirstId;
+      lastId = oldLastId;
+      maxDeletedId = oldMaxDeletedId;
+      entriesAdded = oldEntriesAdded;
+      radixTreeNodes = oldRadixTreeNodes;
+      contentBytes = oldContentBytes;
+      messages = oldMessages;
+    };
+  }
+
   /** Blocks, which upstream keeps as the keys of a radix tree. */
   public int blockCount() {
     return blocks.size();
@@ -769,11 +824,19 @@ public final class StreamValue extends Value {
   }
 
   private void index(StreamBlock block) {
+    if (loan != null) {
+      loan.record(() -> blocks.remove(block), () -> blocks.add(block));
+    }
+
     radixTreeNodes += nodesFor(block);
     blocks.add(block);
   }
 
   private void unindex(StreamBlock block) {
+    if (loan != null) {
+      loan.record(() -> blocks.add(block), () -> blocks.remove(block));
+    }
+
     blocks.remove(block);
     radixTreeNodes -= nodesFor(block);
   }
@@ -868,7 +931,11 @@ public final class StreamValue extends Value {
   @Override
   public long sizeBytes() {
     long serializing = Math.max(0, pendingCount - ORDINARY_PENDING) * PENDING_SERIALIZING_BYTES;
-    return OWN_BYTES + contentBytes + serializing + (messages == null ? 0 : messages.sizeBytes());
+    return OWN_BYTES
+        + contentBytes
+        + groupBytes
+        + serializing
+        + (messages == null ? 0 : messages.sizeBytes());
   }
 
   /** The entries of all blocks that begin before an id: at least as many as precede it. */
@@ -919,7 +986,7 @@ public final class StreamValue extends Value {
     copy.length = length;
     copy.firstId = firstId;
     copy.set(lastId, entriesAdded, maxDeletedId);
-    groups.forEach((name, group) -> copy.groups.put(name, group.copyInto(copy)));
+    groups.values().forEach(group -> group.copyInto(copy));
     copy.messages = messages == null ? null : messages.copy();
     return copy;
   }
@@ -951,7 +1018,8 @@ public final class StreamValue extends Value {
     long nodes = countedNodes();
     Invariant.check(nodes == radixTreeNodes, "%d nodes, counted %d", radixTreeNodes, nodes);
     Invariant.check(entries == length, "%d entries, counted %d", entries, length);
-    Invariant.check(bytes == contentBytes, "%d bytes, counted %d", bytes, contentBytes);
+    long counted = contentBytes + groupBytes;
+    Invariant.check(bytes == counted, "%d bytes, counted %d", bytes, counted);
     StreamId first = length == 0 ? StreamId.MIN : edge(true);
     Invariant.check(first.equals(firstId), "another first entry than remembered");
     Invariant.check(newestId().compareTo(lastId) <= 0, "an entry behind the last id");

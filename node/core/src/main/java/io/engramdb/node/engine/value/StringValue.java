@@ -2,6 +2,7 @@ package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A string: bytes with room to grow, overwritten in place whenever the new ones fit.
@@ -10,7 +11,7 @@ import java.util.Arrays;
  * would in branches and memory. How Redis would store the string is remembered only as far as
  * OBJECT ENCODING shows it. Shard thread only.
  */
-public final class StringValue extends Value {
+public final class StringValue extends Value implements Lendable {
 
   /** Bytes that a string can have at all. */
   public static final int MAX_BYTES = (1 << 30) - 1;
@@ -24,7 +25,10 @@ public final class StringValue extends Value {
   /** Unused bytes that a shorter new content may leave behind, beside its own length. */
   private static final int TOLERATED_SLACK_BYTES = 64;
 
-  private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 8;
+  private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 16;
+
+  /** Above a dense HyperLogLog, which does not report the bytes that it changes. */
+  private static final int MIN_LENT_BYTES = 16 << 10;
 
   private static final int LENGTH_MASK = MAX_BYTES;
 
@@ -41,6 +45,8 @@ public final class StringValue extends Value {
 
   /** Length in the low 30 bits, form in the upper two: one field less for each key. */
   private int lengthAndForm;
+
+  private @Nullable ValueLoan loan;
 
   /** A copy of these bytes. */
   public StringValue(byte[] source, int offset, int length) {
@@ -87,7 +93,7 @@ public final class StringValue extends Value {
 
   /** Whether its array alone says everything about it. */
   public boolean isPlain() {
-    return lengthAndForm == bytes.length;
+    return lengthAndForm == bytes.length && loan == null;
   }
 
   public boolean isLong() {
@@ -106,9 +112,12 @@ public final class StringValue extends Value {
 
   /** Exchanges the content, in place if there is room (and not far too much of it). */
   public void assign(byte[] source, int offset, int length) {
-    if (length <= bytes.length && bytes.length - length <= length + TOLERATED_SLACK_BYTES) {
+    if (loan == null
+        && length <= bytes.length
+        && bytes.length - length <= length + TOLERATED_SLACK_BYTES) {
       System.arraycopy(source, offset, bytes, 0, length);
     } else {
+      saveArray(length);
       bytes = Arrays.copyOfRange(source, offset, offset + length);
     }
     lengthAndForm = length;
@@ -132,7 +141,10 @@ public final class StringValue extends Value {
     Invariant.check(end <= LENGTH_MASK, "string of %d bytes", end);
     if (end > bytes.length) {
       int room = end + Math.min(end, MAX_GROWTH_BYTES);
+      saveArray(room);
       bytes = Arrays.copyOf(bytes, Math.min(room, LENGTH_MASK));
+    } else {
+      saveRange(Math.min(at, oldLength), end);
     }
     if (at > oldLength) {
       // A shorter content may have been assigned over a longer one.
@@ -142,13 +154,17 @@ public final class StringValue extends Value {
     lengthAndForm = Math.max(oldLength, end) | FORM_GROWN;
   }
 
-  /** Exchanges a range of bytes for others, more or fewer; what is behind it moves. */
+  /**
+   * Exchanges a range of bytes for others, more or fewer; what is behind it moves. Needs {@link
+   * #beforeRawWrites}.
+   */
   public void splice(int at, int removed, byte[] source, int offset, int added) {
     int oldLength = length();
     int newLength = oldLength - removed + added;
     Invariant.check(newLength <= LENGTH_MASK, "string of %d bytes", newLength);
     byte[] target = bytes;
     if (newLength > bytes.length) {
+      saveArray(newLength);
       target = Arrays.copyOf(bytes, Math.min(newLength + newLength / 2, LENGTH_MASK));
     }
     System.arraycopy(bytes, at + removed, target, at + added, oldLength - at - removed);
@@ -160,6 +176,59 @@ public final class StringValue extends Value {
   /** Makes it at least that long, with zeros, and of the growable form. */
   public void growTo(int length) {
     writeAt(Math.max(length, length()), bytes, 0, 0);
+  }
+
+  /** Writes a field of bits that lies within the string. */
+  public void putBits(long offset, int bits, long value) {
+    saveRange((int) (offset >> 3), (int) ((offset + bits + 7) >> 3));
+    BitOps.put(bytes, offset, bits, value);
+  }
+
+  /** To be called before a command writes to {@link #array}. A lent string goes on with a copy. */
+  public void beforeRawWrites() {
+    if (loan != null) {
+      saveArray(bytes.length);
+      leaveArray();
+    }
+  }
+
+  /** The record names no array, because {@link #leaveArray} is never undone. */
+  private void saveRange(int from, int to) {
+    if (loan != null && from < to) {
+      loan.charge(to - from);
+      loan.save(
+          () -> {
+            byte[] old = Arrays.copyOfRange(bytes, from, to);
+            return () -> System.arraycopy(old, 0, bytes, from, old.length);
+          });
+    }
+  }
+
+  private void saveArray(int newLength) {
+    if (loan != null) {
+      loan.charge(newLength);
+      loan.save(
+          () -> {
+            byte[] old = bytes;
+            return () -> bytes = old;
+          });
+    }
+  }
+
+  @Override
+  public boolean isLendable() {
+    return length() >= MIN_LENT_BYTES;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
+
+  @Override
+  public Runnable capture() {
+    int oldLengthAndForm = lengthAndForm;
+    return () -> lengthAndForm = oldLengthAndForm;
   }
 
   @Override

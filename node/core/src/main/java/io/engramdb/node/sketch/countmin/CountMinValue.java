@@ -5,17 +5,19 @@ import static io.engramdb.node.sketch.Stored.check;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.value.HeapSize;
+import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Grid;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** A count-min sketch: an item's count is at most the least of its counters. */
-final class CountMinValue extends ModuleValue {
+final class CountMinValue extends ModuleValue implements Lendable {
   static final ModuleType TYPE =
       new ModuleType("CMSk-TYPE", 0, Sketches.REQUIRED_VERSION, CountMinValue::load);
 
@@ -25,6 +27,7 @@ final class CountMinValue extends ModuleValue {
   final Grid grid;
   private final byte[] counters;
   private long total;
+  private @Nullable ValueLoan loan;
 
   CountMinValue(Grid grid) {
     this(grid, new byte[(int) counterBytes(grid)], 0);
@@ -65,6 +68,9 @@ final class CountMinValue extends ModuleValue {
       int cell = grid.cell(row, args, word);
       long old = Grid.get(counters, cell);
       long count = old + Math.min(increment, Grid.MAX_COUNT - old);
+      if (loan != null) {
+        loan.saveBytes(counters, cell * Integer.BYTES, Integer.BYTES);
+      }
       Grid.set(counters, cell, count);
       least = Math.min(least, count);
     }
@@ -98,6 +104,17 @@ final class CountMinValue extends ModuleValue {
 
   private static long plusProduct(long sum, long count, long weight) {
     return Math.addExact(sum, Math.multiplyExact(count, weight));
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
+
+  @Override
+  public Runnable capture() {
+    long oldTotal = total;
+    return () -> total = oldTotal;
   }
 
   @Override

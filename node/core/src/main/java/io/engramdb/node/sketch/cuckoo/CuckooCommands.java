@@ -224,7 +224,7 @@ final class CuckooCommands implements CommandFamily {
     if (header.items() > 0 && cursor == 0) {
       reply.integer(ChunkedArrays.HEADER_CURSOR);
       reply.bulk(header.toChunk());
-    } else if (header.items() == 0 || !new ChunkedArrays(value.tables()).writeNext(cursor, reply)) {
+    } else if (header.items() == 0 || !value.chunks().writeNext(cursor, reply)) {
       reply.integer(0);
       reply.nil();
     }
@@ -238,7 +238,7 @@ final class CuckooCommands implements CommandFamily {
       KEYS.add(context, args, CuckooValue.allocate(context, header(args)));
     } else {
       Entry entry = KEYS.findExisting(context, args);
-      new ChunkedArrays(KEYS.cast(entry.value()).tables()).load(context, entry, cursor, args);
+      KEYS.cast(entry.value()).chunks().load(context, entry, cursor, args);
     }
     reply.ok();
   }

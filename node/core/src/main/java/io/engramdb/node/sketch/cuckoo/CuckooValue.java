@@ -5,10 +5,12 @@ import static io.engramdb.node.sketch.Stored.check;
 
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.value.HeapSize;
+import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.ChunkedArrays;
 import io.engramdb.node.sketch.SketchLimits;
 import io.engramdb.node.sketch.Sketches;
@@ -19,7 +21,7 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** A scalable cuckoo filter: a list of tables with one byte per slot. The module says "filters". */
-final class CuckooValue extends ModuleValue {
+final class CuckooValue extends ModuleValue implements Lendable {
   static final ModuleType TYPE =
       new ModuleType("MBbloomCF", 4, Sketches.REQUIRED_VERSION, CuckooValue::load);
 
@@ -42,6 +44,7 @@ final class CuckooValue extends ModuleValue {
   private long heapBytes = OVERHEAD_BYTES;
   private long items;
   private long deletions;
+  private @Nullable ValueLoan loan;
 
   /** The caller must append the tables. */
   private CuckooValue(Header header) {
@@ -84,13 +87,20 @@ final class CuckooValue extends ModuleValue {
   }
 
   void append(byte[] table) {
+    if (loan != null) {
+      loan.record(tables::removeLast, () -> tables.add(table));
+    }
     tables.add(table);
     slots += table.length;
     heapBytes += TABLE_BYTES + HeapSize.ofArray(table.length);
   }
 
   private void dropLast() {
-    byte[] table = tables.removeLast();
+    byte[] table = tables.getLast();
+    if (loan != null) {
+      loan.record(() -> tables.add(table), tables::removeLast);
+    }
+    tables.removeLast();
     slots -= table.length;
     heapBytes -= TABLE_BYTES + HeapSize.ofArray(table.length);
   }
@@ -98,6 +108,24 @@ final class CuckooValue extends ModuleValue {
   /** The oldest first. */
   List<byte[]> tables() {
     return tables;
+  }
+
+  ChunkedArrays chunks() {
+    return new ChunkedArrays(tables, () -> loan);
+  }
+
+  private void set(byte[] table, int slot, byte content) {
+    if (loan != null) {
+      loan.saveBytes(table, slot, 1);
+    }
+    table[slot] = content;
+  }
+
+  void setBucket(int table, int start, byte[] bucket) {
+    if (loan != null) {
+      loan.saveBytes(tables.get(table), start, bucket.length);
+    }
+    System.arraycopy(bucket, 0, tables.get(table), start, bucket.length);
   }
 
   long slots() {
@@ -142,13 +170,13 @@ final class CuckooValue extends ModuleValue {
 
   /** Adds an item to a table that has a free slot for it. */
   void add(byte[] table, Item item) {
-    table[shape.find(table, item, Item.FREE)] = item.fingerprint();
+    set(table, shape.find(table, item, Item.FREE), item.fingerprint());
     countAdded(1);
   }
 
   /** Removes an item from a table that has it. */
   void remove(byte[] table, Item item) {
-    table[shape.find(table, item, item.fingerprint())] = Item.FREE;
+    set(table, shape.find(table, item, item.fingerprint()), Item.FREE);
     // A false positive can be deleted too.
     items = Math.max(0, items - 1);
     deletions = Sketches.saturatedSum(deletions, 1);
@@ -199,7 +227,7 @@ final class CuckooValue extends ModuleValue {
         continue;
       }
       if (moveBefore(index, new Item(table[slot], slot / shape.bucketSize()))) {
-        table[slot] = Item.FREE;
+        set(table, slot, Item.FREE);
       } else {
         isEmpty = false;
       }
@@ -211,11 +239,30 @@ final class CuckooValue extends ModuleValue {
     for (int i = 0; i < index; i++) {
       int free = shape.find(tables.get(i), item, Item.FREE);
       if (free >= 0) {
-        tables.get(i)[free] = item.fingerprint();
+        set(tables.get(i), free, item.fingerprint());
         return true;
       }
     }
     return false;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
+
+  @Override
+  public Runnable capture() {
+    long oldSlots = slots;
+    long oldHeapBytes = heapBytes;
+    long oldItems = items;
+    long oldDeletions = deletions;
+    return () -> {
+      slots = oldSlots;
+      heapBytes = oldHeapBytes;
+      items = oldItems;
+      deletions = oldDeletions;
+    };
   }
 
   @Override
@@ -239,7 +286,7 @@ final class CuckooValue extends ModuleValue {
   @Override
   public @Nullable List<byte[][]> commandsFrom(byte[] key, ModuleValue older) {
     return older instanceof CuckooValue old && old.header().equals(header())
-        ? new ChunkedArrays(tables).commandsFrom(LOADCHUNK, key, new ChunkedArrays(old.tables))
+        ? chunks().commandsFrom(LOADCHUNK, key, old.chunks())
         : null;
   }
 

@@ -175,9 +175,7 @@ final class Draft {
       context.db().edit(entry);
     }
     copies.forEach(
-        (key, copy) ->
-            System.arraycopy(
-                copy, 0, tables.get((int) (key >>> Integer.SIZE)), key.intValue(), copy.length));
+        (key, copy) -> value.setBucket((int) (key >>> Integer.SIZE), key.intValue(), copy));
     appended.forEach(value::append);
     value.countAdded(added);
   }

@@ -48,7 +48,11 @@ final class Centroids {
   }
 
   Centroids copy() {
-    Centroids copy = new Centroids(count);
+    return copy(count);
+  }
+
+  Centroids copy(int room) {
+    Centroids copy = new Centroids(room);
     System.arraycopy(means, 0, copy.means, 0, count);
     System.arraycopy(weights, 0, copy.weights, 0, count);
     copy.count = count;
@@ -105,6 +109,22 @@ final class Centroids {
       end = place;
     }
     count += to - from;
+  }
+
+  /** Undoes the last insertion, which was that of these sorted values with a weight of one each. */
+  void remove(double[] values) {
+    int[] places = new int[values.length + 1];
+    places[values.length] = count;
+    for (int i = values.length - 1; i >= 0; i--) {
+      places[i] = countUpTo(values[i], places[i + 1]) - 1;
+    }
+    for (int i = 0; i < values.length; i++) {
+      int from = places[i] + 1;
+      System.arraycopy(means, from, means, places[i] - i, places[i + 1] - from);
+      System.arraycopy(weights, from, weights, places[i] - i, places[i + 1] - from);
+    }
+    count -= values.length;
+    total -= values.length;
   }
 
   /**

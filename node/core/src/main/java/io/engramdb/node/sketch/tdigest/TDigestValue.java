@@ -5,21 +5,24 @@ import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A t-digest. It keeps one sorted list, saves it as it is and compresses it only when it is full,
  * so that its content depends on nothing but its writes.
  */
-final class TDigestValue extends ModuleValue {
+final class TDigestValue extends ModuleValue implements Lendable {
   static final ModuleType TYPE =
       new ModuleType("TDIS-TYPE", 0, Sketches.REQUIRED_VERSION, TDigestValue::load);
 
@@ -40,6 +43,7 @@ final class TDigestValue extends ModuleValue {
   private double min = Double.MAX_VALUE;
   private double max = -Double.MAX_VALUE;
   private long compressions;
+  private @Nullable ValueLoan loan;
 
   TDigestValue(int compression) {
     this(compression, new Centroids(0));
@@ -103,6 +107,9 @@ final class TDigestValue extends ModuleValue {
   /** Reorders the values. The result is the same as if they had been added one by one. */
   void add(double[] values) {
     int room = roomAfter(values.length);
+    if (loan != null) {
+      prepareLent(loan, values, room);
+    }
     if (room > centroids.room()) {
       centroids.setRoom(room);
     }
@@ -114,6 +121,19 @@ final class TDigestValue extends ModuleValue {
       afterInsertion(values[from], values[to - 1]);
       from = to;
     }
+  }
+
+  /** Records an insertion. A list that will be reallocated or compressed is replaced by a copy. */
+  private void prepareLent(ValueLoan open, double[] values, int room) {
+    Centroids list = centroids;
+    if (room > list.room() || countAfter(values.length) == capacity()) {
+      open.charge(heapBytes(room));
+      centroids = list.copy(room);
+      return;
+    }
+    open.charge((long) values.length * Double.BYTES);
+    Arrays.sort(values);
+    open.record(() -> list.remove(values), () -> list.insert(values, null, 0, values.length));
   }
 
   /** The most centroids that a list has while {@link #union} fills it. */
@@ -149,6 +169,25 @@ final class TDigestValue extends ModuleValue {
       centroids.join(level);
     }
     compressions++;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
+
+  @Override
+  public Runnable capture() {
+    Centroids oldCentroids = centroids;
+    double oldMin = min;
+    double oldMax = max;
+    long oldCompressions = compressions;
+    return () -> {
+      centroids = oldCentroids;
+      min = oldMin;
+      max = oldMax;
+      compressions = oldCompressions;
+    };
   }
 
   @Override

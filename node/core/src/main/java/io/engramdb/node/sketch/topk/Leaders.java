@@ -7,9 +7,11 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Grid;
 import java.io.IOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** The k items with the highest estimates, as a binary min-heap. An unused entry counts zero. */
 final class Leaders {
@@ -39,6 +41,8 @@ final class Leaders {
 
   /** No item is longer. It may have been expelled. */
   private int longest;
+
+  @Nullable ValueLoan loan;
 
   Leaders(int k) {
     fingerprints = new int[k];
@@ -95,6 +99,7 @@ final class Leaders {
       return;
     }
     int entry = find(fingerprint, args, word);
+    saveEntry(Math.max(0, entry));
     if (entry >= 0) {
       reply.nil();
     } else {
@@ -142,7 +147,35 @@ final class Leaders {
     }
   }
 
+  private void saveEntry(int entry) {
+    if (loan != null) {
+      loan.saveOnce(entry, () -> capture(entry));
+    }
+  }
+
+  private Runnable capture(int entry) {
+    int fingerprint = fingerprints[entry];
+    long count = counts[entry];
+    byte[] item = items[entry];
+    return () -> {
+      fingerprints[entry] = fingerprint;
+      counts[entry] = count;
+      items[entry] = item;
+    };
+  }
+
+  Runnable captureSizes() {
+    long oldItemBytes = itemBytes;
+    int oldLongest = longest;
+    return () -> {
+      itemBytes = oldItemBytes;
+      longest = oldLongest;
+    };
+  }
+
   private void swap(int first, int second) {
+    saveEntry(first);
+    saveEntry(second);
     int fingerprint = fingerprints[first];
     fingerprints[first] = fingerprints[second];
     fingerprints[second] = fingerprint;

@@ -8,10 +8,12 @@ import io.engramdb.node.base.MurmurHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.value.HeapSize;
+import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Grid;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;
@@ -19,9 +21,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /** A HeavyKeeper: each cell counts one item, until others have decayed it to zero. */
-final class TopKValue extends ModuleValue {
+final class TopKValue extends ModuleValue implements Lendable {
   static final ModuleType TYPE =
       new ModuleType("TopK-TYPE", 0, Sketches.REQUIRED_VERSION, TopKValue::load);
 
@@ -83,6 +86,9 @@ final class TopKValue extends ModuleValue {
         owned = lowered < 0;
         count = Math.abs(lowered);
       }
+      if (leaders.loan != null) {
+        leaders.loan.saveBytes(cells, at * Integer.BYTES, CELL_BYTES);
+      }
       Grid.set(cells, at + 1, count);
       if (owned) {
         Grid.set(cells, at, fingerprint);
@@ -106,6 +112,16 @@ final class TopKValue extends ModuleValue {
       }
     }
     return estimate < leaders.leastCount() && isListed(args, word) ? 0 : estimate;
+  }
+
+  @Override
+  public void attach(@Nullable ValueLoan loan) {
+    leaders.loan = loan;
+  }
+
+  @Override
+  public Runnable capture() {
+    return leaders.captureSizes();
   }
 
   @Override

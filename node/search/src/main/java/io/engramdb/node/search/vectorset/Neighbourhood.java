@@ -3,6 +3,7 @@ package io.engramdb.node.search.vectorset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** The neighbours that VLINKS shows. */
@@ -14,7 +15,7 @@ final class Neighbourhood {
    * nearest M, and an element that waits to be linked has none.
    */
   static List<List<Hit>> of(VectorSetValue set, Element element) {
-    ElementGraph graph = set.graph();
+    ElementGraph graph = set.indexed().graph();
     if (graph == null) {
       return List.of(set.needsUpkeep() ? List.of() : nearest(set, element));
     }
@@ -22,7 +23,9 @@ final class Neighbourhood {
     for (int[] nodes : graph.nodes.neighbours(graph.nodes.find(element.code))) {
       levels.add(
           Arrays.stream(nodes)
-              .mapToObj(node -> hit(set, element, graph.elementsOf(node).last()))
+              .mapToObj(node -> set.root().find(graph.elementsOf(node).last().name))
+              .filter(Objects::nonNull)
+              .map(other -> hit(set, element, other))
               .toList());
     }
     return levels.isEmpty() ? List.of(List.of()) : levels;

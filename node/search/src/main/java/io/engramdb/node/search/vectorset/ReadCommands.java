@@ -123,7 +123,7 @@ final class ReadCommands implements CommandFamily {
       reply.nilArray();
       return;
     }
-    ElementGraph graph = set.graph();
+    ElementGraph graph = set.indexed().graph();
     reply.map(INFO_FIELDS);
     reply.simple("quant-type");
     reply.simple(set.shape.quantizationName());

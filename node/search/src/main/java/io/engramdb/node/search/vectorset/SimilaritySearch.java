@@ -45,6 +45,9 @@ final class SimilaritySearch {
 
   private @Nullable Cursor unscanned;
 
+  /** During a walk: the names for which the graph is outdated. */
+  private @Nullable Branch outdated;
+
   SimilaritySearch(VectorSetValue set, SimilarityRequest request) {
     this.request = request;
     space = set.space;
@@ -61,8 +64,34 @@ final class SimilaritySearch {
   }
 
   void begin(VectorSetValue set) {
-    ElementGraph graph = request.isExact ? null : set.graph();
-    unscanned = graph != null && walk(graph) ? graph.unreached(set.root()) : new Cursor(set.root());
+    ElementGraph graph = request.isExact ? null : set.indexed().graph();
+    outdated = set.changed();
+    if (graph == null || !walk(graph)) {
+      outdated = null;
+      unscanned = new Cursor(set.root());
+      return;
+    }
+    outdated = null;
+    unscanned = graph.unreached(set.root());
+    if (set.changed() instanceof Branch changed) {
+      offerChanged(set, changed);
+    }
+  }
+
+  private void offerChanged(VectorSetValue set, Branch changed) {
+    Cursor names = new Cursor(changed);
+    for (Element name = names.next(); name != null; name = names.next()) {
+      if (set.root().find(name.name) instanceof Element current) {
+        offer(current);
+      }
+    }
+  }
+
+  private void offer(Element element) {
+    float distance = space.distance(request.code, element.code);
+    if (distance <= limit) {
+      offerAll(element, distance);
+    }
   }
 
   /** Returns false, and leaves no hits, if a scan is cheaper or the walk gives up. */
@@ -73,7 +102,8 @@ final class SimilaritySearch {
     if (width * VISITS_PER_BEAM_PLACE >= maxVisits) {
       return false;
     }
-    IntPredicate allowed = filter == null ? null : node -> hasMatch(graph.elementsOf(node));
+    IntPredicate allowed =
+        filter == null && outdated == null ? null : node -> hasMatch(graph.elementsOf(node));
     int[] nodes = graph.nodes.nearest(request.code, (int) width, maxVisits, allowed);
     if (nodes == null) {
       return false;
@@ -106,7 +136,8 @@ final class SimilaritySearch {
   }
 
   private boolean matches(Element element) {
-    return filter == null || filter.matches(element.attributes, work);
+    return (outdated == null || outdated.find(element.name) == null)
+        && (filter == null || filter.matches(element.attributes, work));
   }
 
   /** Offers elements of one distance. Returns false if later names have no chance. */
@@ -138,10 +169,7 @@ final class SimilaritySearch {
         unscanned = null;
       } else {
         work.add(distanceWork);
-        float distance = space.distance(request.code, element.code);
-        if (distance <= limit) {
-          offerAll(element, distance);
-        }
+        offer(element);
       }
     }
     return unscanned == null;

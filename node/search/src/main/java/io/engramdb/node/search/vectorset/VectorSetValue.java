@@ -4,10 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.search.vector.CodeGraph;
 import io.engramdb.node.search.vector.CodeSpace;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A vector set, with at least one element. Its content is the tree of elements. The graph is a
  * cache: it is neither saved nor copied, but its memory always counts.
  */
-final class VectorSetValue extends ModuleValue {
+final class VectorSetValue extends ModuleValue implements Lendable {
   static final ModuleType TYPE =
       new ModuleType(
           "vectorset",
@@ -44,6 +46,12 @@ final class VectorSetValue extends ModuleValue {
   private int attributeCount;
   private long textBytes;
   private @Nullable ElementGraph graph;
+  private @Nullable ValueLoan loan;
+
+  /** In a draft's copy: the live set, and the elements that were put or removed since. */
+  private @Nullable VectorSetValue original;
+
+  private @Nullable Branch changed;
 
   /** Takes distinct elements in their order. */
   VectorSetValue(Shape shape, @Nullable Projection projection, List<Element> elements) {
@@ -83,6 +91,11 @@ final class VectorSetValue extends ModuleValue {
 
   /** Adds an element in place of the one that has its name. */
   void put(Element element, @Nullable Element replaced) {
+    if (loan != null) {
+      Runnable undo = replaced == null ? () -> remove(element) : () -> put(replaced, element);
+      loan.record(undo, () -> put(element, replaced));
+    }
+    noteChange(element);
     root = root.with(element);
     count(element, 1);
     if (replaced != null) {
@@ -95,6 +108,10 @@ final class VectorSetValue extends ModuleValue {
 
   /** Removes an element other than the last. */
   void remove(Element element) {
+    if (loan != null) {
+      loan.record(() -> put(element, null), () -> remove(element));
+    }
+    noteChange(element);
     root = root.without(element);
     count(element, -1);
     if (graph != null && size() < graph.nodes.end() / MAX_SHRINKAGE) {
@@ -102,6 +119,39 @@ final class VectorSetValue extends ModuleValue {
     } else if (graph != null) {
       graph.remove(element);
     }
+  }
+
+  private void noteChange(Element element) {
+    if (original != null) {
+      changed = changed == null ? new Branch(element) : changed.with(element);
+    }
+  }
+
+  /**
+   * The set whose graph serves searches. It differs from this one in the {@link #changed} names.
+   */
+  VectorSetValue indexed() {
+    return original == null ? this : original;
+  }
+
+  @Nullable Branch changed() {
+    return changed;
+  }
+
+  /** A copy is cheap, but restoring it would lose the graph. */
+  @Override
+  public void attach(@Nullable ValueLoan newLoan) {
+    loan = newLoan;
+  }
+
+  @Override
+  public VectorSetValue copyForDraft() {
+    VectorSetValue copy = copy();
+    if (indexed().graph != null) {
+      copy.original = indexed();
+      copy.changed = changed;
+    }
+    return copy;
   }
 
   private void count(Element element, int sign) {

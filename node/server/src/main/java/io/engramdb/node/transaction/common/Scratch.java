@@ -18,6 +18,7 @@ import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.engine.Keyspaces;
+import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.pubsub.KeyEvent;
@@ -119,6 +120,7 @@ public final class Scratch implements KeyChangeListener {
     }
     runner.keyspaces().endCommand();
     runner.keyspaces().releaseStrings();
+    runner.keyspaces().modules().releaseShared();
     added.clear();
     forgetHistory();
   }
@@ -145,6 +147,15 @@ public final class Scratch implements KeyChangeListener {
       database(key).expireAt(entry, expireAtMs);
     }
     runner.keyspaces().endCommand();
+  }
+
+  /** Adds a key whose live value is lent. An edit first parts it from a running snapshot. */
+  public void putLent(DatabaseKey key, Value value, long expireAtMs) {
+    Keyspaces live = host.shard().keyspaces();
+    if (value instanceof ModuleValue module) {
+      runner.keyspaces().modules().share(module, () -> live.modules().unshare(module));
+    }
+    put(key, value, expireAtMs, value instanceof StringValue string && live.isKept(string.array()));
   }
 
   /** Gives a key that was just added the idle time or frequency of a live entry. */

@@ -2,7 +2,6 @@ package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.DatabaseKey;
-import io.engramdb.node.engine.value.MemberLoan;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.v1.Age;
@@ -27,17 +26,12 @@ final class Draft {
           .thenComparingLong(draft -> draft.ticket);
 
   /**
-   * A key that the draft has changed. It holds its own value, or the live one with some members
-   * changed, or is deleted.
+   * A key that the draft has changed. Without a value, it is deleted.
    *
-   * @param redone how many members were changed again for later calls
+   * @param lent not null if the value is a live one, which has the changes only during a call
    */
   record Changed(
-      @Nullable Value value,
-      MemberLoan.@Nullable Changes members,
-      long redone,
-      long expireAtMs,
-      long heapBytes) {}
+      @Nullable Value value, @Nullable LentValue lent, long expireAtMs, long heapBytes) {}
 
   final AttemptId id;
   final long ticket;

@@ -7,26 +7,23 @@ import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.value.HashValue;
-import io.engramdb.node.engine.value.MemberLoan;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Scratch;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.List;
 
 /**
  * Puts the keys of one call into the scratch databases as its draft sees them, and takes the
- * changed ones back. A live value is borrowed if no command edits it, lent if it is a large
- * collection, and copied otherwise.
+ * changed ones back. A live value is borrowed if no command edits it, copied if that is cheap, and
+ * lent otherwise.
  */
 final class DraftValues {
-  private record Loan(MemberLoan members, Runnable giveBack, long redone) {}
 
   private final Shard shard;
   private final Scratch scratch;
@@ -34,10 +31,13 @@ final class DraftValues {
   private final DraftCall call;
   private final boolean reportsOverwrites;
 
-  /** The values that belong to the live keys, by identity. */
-  private final IdentityHashMap<Value, DatabaseKey> borrowed = new IdentityHashMap<>();
+  /** The live values that no command edits. */
+  private final IdentityHashMap<Value, DatabaseKey> borrowed = new IdentityHashMap<>(4);
 
-  private final Map<DatabaseKey, Loan> loans = new LinkedHashMap<>();
+  private final IdentityHashMap<Value, LentValue> lent = new IdentityHashMap<>(4);
+
+  /** The keys whose changes this call has redone. */
+  private final List<DatabaseKey> resumed = new ArrayList<>();
 
   DraftValues(Host host, Scratch scratch, Draft draft, DraftCall call) {
     shard = host.shard();
@@ -49,12 +49,8 @@ final class DraftValues {
 
   void load(DatabaseKey key) {
     Draft.Changed changed = draft.changed.get(key);
-    if (changed != null && changed.members() == null) {
-      Value own = changed.value();
-      if (own != null) {
-        boolean stays = call.trial && call.written.contains(key);
-        scratch.put(key, stays ? copy(own) : own, changed.expireAtMs(), false);
-      }
+    if (changed != null) {
+      loadChanged(key, changed);
       return;
     }
     Keyspace database = shard.keyspaces().database(key.database());
@@ -62,32 +58,44 @@ final class DraftValues {
     if (entry == null) {
       return;
     }
-    long liveExpiry = entry.expires() ? database.expireAtMs(entry) : Entry.NO_EXPIRY;
-    long expireAtMs = changed == null ? liveExpiry : changed.expireAtMs();
+    long expireAtMs = entry.expires() ? database.expireAtMs(entry) : Entry.NO_EXPIRY;
+
     if (!call.observed.contains(key) && !reportsOverwrites) {
       // The commands only overwrite or delete it, so a cold value can stay on flash.
       scratch.put(key, StringValue.owning(new byte[0]), expireAtMs, false);
       return;
     }
     Value value = entry.value();
-    MemberLoan.Changes redo =
-        changed == null ? MemberLoan.Changes.NONE : Objects.requireNonNull(changed.members());
-    long redone = changed == null ? 0 : changed.redone() + redo.count();
-    boolean edits = changed != null || call.edited.contains(key);
-    boolean copyIsCheaper = redone > value.elementCount() && call.edited.contains(key);
-    if (edits && MemberLoan.suits(value) && !copyIsCheaper) {
-      loans.put(key, new Loan(new MemberLoan(value), database.lend(entry), redone));
+    if (!call.edited.contains(key) && !knowsItsDatabase(value)) {
       borrowed.put(value, key);
-    } else if (edits || knowsItsDatabase(value)) {
-      value = copy(value);
+      scratch.put(key, value, expireAtMs, true);
+    } else if (sharesContent(value) || !ValueLoan.suits(value)) {
+      scratch.put(key, copy(value), expireAtMs, false);
     } else {
-      borrowed.put(value, key);
+      open(new LentValue(shard, key, value));
+      scratch.putLent(key, value, expireAtMs);
     }
-    redo.applyTo(value);
-    scratch.put(key, value, expireAtMs, borrowed.containsKey(value));
-    if (changed == null) {
-      scratch.copyAccess(key, database, entry);
+    scratch.copyAccess(key, database, entry);
+  }
+
+  private void loadChanged(DatabaseKey key, Draft.Changed changed) {
+    Value value = changed.value();
+    LentValue loan = changed.lent();
+    boolean mustStay = call.trial && call.written.contains(key);
+    if (loan != null) {
+      open(loan);
+      resumed.add(key);
     }
+    if (loan != null && (!mustStay || loan.beginTrial())) {
+      scratch.putLent(key, loan.value, changed.expireAtMs());
+    } else if (value != null) {
+      scratch.put(key, mustStay ? copy(value) : value, changed.expireAtMs(), false);
+    }
+  }
+
+  private void open(LentValue loan) {
+    lent.put(loan.value, loan);
+    loan.open();
   }
 
   /** Such a value holds its place in an index of its database. */
@@ -98,13 +106,17 @@ final class DraftValues {
 
   private Value copy(Value value) {
     shard.memory().reserve(ownBytes(value));
-    return value.copy();
+    return value instanceof ModuleValue module ? module.copyForDraft() : value.copy();
+  }
+
+  private boolean sharesContent(Value value) {
+    return (value instanceof ModuleValue module && module.copiesInConstantTime())
+        || shard.keyspaces().modules().types().isDivisible(value);
   }
 
   /** The heap that a copy does not share with its original. New content counts as effects. */
   private long ownBytes(Value value) {
-    if ((value instanceof ModuleValue module && module.copiesInConstantTime())
-        || shard.keyspaces().modules().types().isDivisible(value)) {
+    if (sharesContent(value)) {
       return 0;
     }
     long[] bytes = {value.sizeBytes()};
@@ -114,53 +126,42 @@ final class DraftValues {
 
   /** Keeps what the commands have changed in the draft. Returns by how much its heap has grown. */
   long keep() {
-    Map<DatabaseKey, Draft.Changed> results = new HashMap<>();
-    Map<DatabaseKey, Long> stillLent = new HashMap<>();
+    // A lent value that many calls only read may be worth copying too.
+    scratch.changed.addAll(resumed);
+    long growth = 0;
     for (DatabaseKey key : scratch.changed) {
       if (!call.written.contains(key) && !draft.changed.containsKey(key)) {
         throw new IllegalStateException("a step changed a key that it did not name");
       }
-      Entry entry = scratch.find(key);
-      Value value = entry == null ? null : entry.peekValue();
-      long expireAtMs = entry == null ? Entry.NO_EXPIRY : scratch.expireAtMs(key, entry);
-      DatabaseKey lender = borrowed.get(value);
-      if (key.equals(lender)) {
-        Invariant.check(loans.containsKey(key), "a step edited a value that it only borrowed");
-        stillLent.put(key, expireAtMs);
-      } else {
-        Value own = value != null && lender != null ? copy(value) : value;
-        long bytes = own == null ? 0 : ownBytes(own);
-        results.put(key, new Draft.Changed(own, null, 0, expireAtMs, bytes));
-      }
-    }
-    scratch.clear();
-    stillLent.forEach(
-        (key, expireAtMs) -> {
-          Loan loan = Objects.requireNonNull(loans.remove(key));
-          MemberLoan.Changes members = end(loan);
-          results.put(
-              key,
-              new Draft.Changed(null, members, loan.redone(), expireAtMs, members.heapBytes()));
-        });
-    long growth = 0;
-    for (Map.Entry<DatabaseKey, Draft.Changed> each : results.entrySet()) {
-      Draft.Changed before = draft.changed.put(each.getKey(), each.getValue());
-      growth += each.getValue().heapBytes() - (before == null ? 0 : before.heapBytes());
+      Draft.Changed after = resultOf(key);
+      Draft.Changed before = draft.changed.put(key, after);
+      growth += after.heapBytes() - (before == null ? 0 : before.heapBytes());
     }
     return growth;
+  }
+
+  private Draft.Changed resultOf(DatabaseKey key) {
+    Entry entry = scratch.find(key);
+    if (entry == null) {
+      return new Draft.Changed(null, null, Entry.NO_EXPIRY, 0);
+    }
+    Value value = entry.peekValue();
+    long expireAtMs = scratch.expireAtMs(key, entry);
+    LentValue loan = lent.get(value);
+    if (loan != null && !loan.isWorthCopying()) {
+      return new Draft.Changed(value, loan, expireAtMs, loan.heapBytes());
+    }
+    Invariant.check(
+        !key.equals(borrowed.get(value)), "a step edited a value that it only borrowed");
+    Value own = loan != null || borrowed.containsKey(value) ? copy(value) : value;
+    return new Draft.Changed(own, null, expireAtMs, ownBytes(own));
   }
 
   /** Leaves the live values as they were. Must be called after every {@link #load}. */
   void giveBack() {
     scratch.clear();
-    loans.values().forEach(DraftValues::end);
-    loans.clear();
+    lent.values().forEach(LentValue::close);
+    lent.clear();
     shard.keyspaces().endCommand();
-  }
-
-  private static MemberLoan.Changes end(Loan loan) {
-    MemberLoan.Changes changes = loan.members().end();
-    loan.giveBack().run();
-    return changes;
   }
 }
