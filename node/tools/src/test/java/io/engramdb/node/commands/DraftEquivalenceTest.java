@@ -14,6 +14,7 @@ import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.SnapshotWalk;
+import io.engramdb.node.engine.UndoLog;
 import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.snapshot.rdb.RdbDigest;
@@ -116,6 +117,29 @@ class DraftEquivalenceTest {
         assertEquals(digest(inPlace), digest(drafting), "seed " + seed + ", round " + round);
         checkAccounts();
       }
+    }
+  }
+
+  /** A script that runs in place uses the same loans, on values that stay in their database. */
+  @ParameterizedTest
+  @EnumSource
+  void anUndoLogKeepsOrUndoesRandomChangesOfALargeValue(LargeValue kind) {
+    kind.create(drafting.node, 400);
+    kind.create(inPlace.node, 400);
+    RandomGenerator random = new SplittableRandom(1);
+    for (int round = 0; round < 10; round++) {
+      List<List<String>> requests =
+          Stream.generate(() -> kind.anyCommands(random)).limit(10).flatMap(List::stream).toList();
+      UndoLog log = new UndoLog(drafting.node.keyspaces, _ -> {});
+      requests.forEach(drafting::runInPlace);
+      if (round % 2 == 0) {
+        log.undo();
+      } else {
+        log.keep();
+        requests.forEach(inPlace::runInPlace);
+      }
+      assertEquals(digest(inPlace), digest(drafting), "round " + round);
+      checkAccounts();
     }
   }
 

@@ -108,8 +108,7 @@ class DraftTest {
   void smallWritesCopyNothingOfALargeValue(LargeValue kind) {
     long small = allocatedByDraft(kind, 400);
     long large = allocatedByDraft(kind, 20_000);
-    System.out.println(
-        "ALLOC " + kind + " " + small + " " + large + " " + shard.node.keyspaces.dataSizeBytes());
+    
     assertTrue(large < 1.5 * small, large + " bytes, against " + small);
   }
 

@@ -120,8 +120,8 @@ final class ChunkRow {
   private void saveSlots(int from, int to) {
     if (loan != null) {
       @Nullable Listpack[] array = row;
-      loan.charge(HeapSize.ofReferences(to - from));
       loan.save(
+          HeapSize.ofReferences(to - from),
           () -> {
             @Nullable Listpack[] old = Arrays.copyOfRange(array, from, to);
             return () -> System.arraycopy(old, 0, array, from, old.length);

@@ -195,8 +195,8 @@ public final class StringValue extends Value implements Lendable {
   /** The record names no array, because {@link #leaveArray} is never undone. */
   private void saveRange(int from, int to) {
     if (loan != null && from < to) {
-      loan.charge(to - from);
       loan.save(
+          to - from,
           () -> {
             byte[] old = Arrays.copyOfRange(bytes, from, to);
             return () -> System.arraycopy(old, 0, bytes, from, old.length);
@@ -206,8 +206,8 @@ public final class StringValue extends Value implements Lendable {
 
   private void saveArray(int newLength) {
     if (loan != null) {
-      loan.charge(newLength);
       loan.save(
+          newLength,
           () -> {
             byte[] old = bytes;
             return () -> bytes = old;

@@ -71,8 +71,8 @@ public final class ValueLoan {
   /**
    * As {@link #begin(Value)}.
    *
-   * @param reserve receives the growth of {@link #heapBytes}. If it throws, the value is unusable
-   *     until {@link #end}
+   * @param reserve receives the growth of {@link #heapBytes}. It may call {@link #keep}. If it
+   *     throws, the value is unusable until {@link #end}
    */
   public static @Nullable ValueLoan begin(Value value, LongConsumer reserve) {
     return suits(value) ? new ValueLoan((Lendable) value, reserve) : null;
@@ -115,7 +115,12 @@ public final class ValueLoan {
 
   /** Saves a part before it changes. */
   public void save(Part part) {
-    charge(STEP_BYTES);
+    save(0, part);
+  }
+
+  /** As {@link #save(Part)}, for a part whose state takes this much memory. */
+  void save(long bytes, Part part) {
+    charge(STEP_BYTES + bytes);
     steps.add(new Swap(part));
   }
 
