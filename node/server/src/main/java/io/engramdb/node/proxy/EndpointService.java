@@ -45,6 +45,7 @@ public final class EndpointService implements SessionFactory {
 
   final Primaries primaries;
   final ScriptTexts scripts;
+  final ScriptReach scriptReach;
   final EndpointMemory memory;
   final SpanSupport spans;
 
@@ -88,6 +89,7 @@ public final class EndpointService implements SessionFactory {
     memory = new EndpointMemory(budget, parts.shard().metrics(), this::nowMs, timeoutMs);
     scripts = new ScriptTexts(budget.queueLimitBytes(SCRIPT_BYTES));
     budget.track(Use.CLIENTS, scripts::heapBytes);
+    scriptReach = new ScriptReach(this, parts.shard().keyspaces().scripts());
     lastTickNanos = scheduler().nanoTime();
     scheduler().schedule(this::tick, SWEEP_MS);
   }

@@ -66,6 +66,10 @@ final class Planner {
                 && !endpoint.routes().unsharded
                 && endpoint.scripts.isNew(spec, operation.args));
     operation.ordered = operation.barrier || spec.keys().isEmpty() || !spec.usesData();
+    if (mayLeaveShard(operation)) {
+      operation.spans = true;
+      operation.ordered = true;
+    }
     if (!spec.hasOneSlot() && endpoint.spans.mayCrossShards()) {
       List<RequestKeys.Use> keys = RequestKeys.of(spec, operation.args, operation.database);
       if (RequestKeys.spanSlots(keys)
@@ -76,6 +80,16 @@ final class Planner {
         operation.ordered = true;
       }
     }
+  }
+
+  /** Also with one shard, because the script may run after a slot has moved. */
+  private boolean mayLeaveShard(Operation operation) {
+    CommandSpec spec = operation.spec;
+    return spec != null
+        && spec.runsScript()
+        && spec.acceptsWords(operation.args.count())
+        && (endpoint.spans.isAvailable() || endpoint.spans.mayCrossShards())
+        && (endpoint.routes().unsharded || endpoint.scriptReach.mayUseAnyKey(spec, operation.args));
   }
 
   private void planSpecial(Operation operation, CommandSpec spec) {
@@ -170,6 +184,7 @@ final class Planner {
   private void planClusterWide(Operation operation, CommandSpec spec) {
     operation.barrier = true;
     operation.blocking = operation.policy == Policy.WAIT;
+    endpoint.scriptReach.broadcasting(spec, operation.args);
     if (operation.policy == Policy.REPLICATE && !endpoint.routes().unsharded) {
       throw EndpointScope.SPANS_SHARDS;
     }
@@ -202,8 +217,9 @@ final class Planner {
     operation.repeatable = operation.policy != Policy.EXEC || open.repeatable;
     if (queues) {
       open.append(operation);
+      open.mayLeaveShard |= mayLeaveShard(operation);
     } else if (operation.policy == Policy.EXEC || operation.policy == Policy.DISCARD) {
-      operation.spans = open.spans;
+      operation.spans = open.spans || open.mayLeaveShard;
       end(operation, open);
       if (open.changesConnection) {
         changeConnection(operation, Request.BY_TRANSACTION, open.startsListening);

@@ -104,6 +104,11 @@ final class ScriptTexts {
     return scripts;
   }
 
+  @Nullable Bytes find(String sha) {
+    Script script = bySha.get(sha);
+    return script == null ? null : script.text();
+  }
+
   long heapBytes() {
     return heapBytes;
   }

@@ -34,6 +34,9 @@ final class Transaction {
   /** Whether it has several slots, of which {@link #slot} is the first. */
   boolean spans;
 
+  /** Whether one of its scripts may use keys of other shards. */
+  boolean mayLeaveShard;
+
   /** The keys that primaries have confirmed as watched, each with its session's generation. */
   private final Map<WatchedKey, Object> watched = new LinkedHashMap<>(0);
 

@@ -30,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class EndpointDatabasesTest {
   private static final List<Integer> REPLICATED = List.of(2, 3, 4);
-  private static final String OTHER_SHARD =
-      "-CROSSSLOT The request uses databases that are on different shards";
 
   private static TestCluster cluster;
 

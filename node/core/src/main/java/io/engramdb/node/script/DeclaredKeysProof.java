@@ -1,0 +1,169 @@
+package io.engramdb.node.script;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandFlag;
+import io.engramdb.node.command.CommandSpec;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proves from its source that a script or library uses only the keys that a request declares. Each
+ * call must name its command with a literal, and each key as {@code KEYS[i]} or as a local variable
+ * that holds nothing else. Any other source counts as unproven.
+ */
+@NullMarked
+public final class DeclaredKeysProof {
+  /** Bounds the work, which is quadratic in the length of a list. */
+  public static final int MAX_SOURCE_BYTES = 8 << 10;
+
+  private static final List<String> REFLECTION =
+      List.of("_G", "getfenv", "setfenv", "load", "loadstring");
+
+  private final LuaTokens tokens;
+  private final Function<Args, @Nullable CommandSpec> commands;
+  private final Map<String, Boolean> keyTables = new HashMap<>();
+  private final Map<String, Boolean> keyVariables = new HashMap<>();
+  private final boolean isLibrary;
+
+  private DeclaredKeysProof(
+      Bytes source, Function<Args, @Nullable CommandSpec> commands, boolean isLibrary) {
+    tokens = new LuaTokens(source.array());
+    this.commands = commands;
+    this.isLibrary = isLibrary;
+  }
+
+  public static boolean holdsForScript(
+      Bytes source, Function<Args, @Nullable CommandSpec> commands) {
+    return source.length() <= MAX_SOURCE_BYTES
+        && new DeclaredKeysProof(source, commands, false).holds();
+  }
+
+  /**
+   * The lower-case names of a library's functions; none unless the proof holds for all its code.
+   */
+  public static List<String> provenFunctions(
+      Bytes source, Function<Args, @Nullable CommandSpec> commands) {
+    if (source.length() > MAX_SOURCE_BYTES) {
+      return List.of();
+    }
+    DeclaredKeysProof proof = new DeclaredKeysProof(source, commands, true);
+    return proof.holds() ? proof.functionNames() : List.of();
+  }
+
+  private Stream<Integer> mentions(String first, String second) {
+    return Stream.concat(tokens.mentions(first).stream(), tokens.mentions(second).stream());
+  }
+
+  private List<String> functionNames() {
+    return mentions("register_function", "function_name")
+        .filter(at -> tokens.matches(at + 2, LuaTokens.STRING) && tokens.endsExpression(at + 3))
+        .map(at -> tokens.literal(at + 2).toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  private boolean holds() {
+    return REFLECTION.stream().allMatch(name -> tokens.mentions(name).isEmpty())
+        && mentions("redis", "server").allMatch(this::isProvenUse);
+  }
+
+  private boolean isProvenUse(int api) {
+    if (!tokens.matches(api + 1, ".", "call") && !tokens.matches(api + 1, ".", "pcall")) {
+      return tokens.matches(api + 1, ".");
+    }
+    int end = api + 5;
+    if (!tokens.matches(api + 3, "(", LuaTokens.STRING) || !tokens.endsExpression(end)) {
+      return false;
+    }
+    CommandSpec spec = commands.apply(Args.of(tokens.literal(api + 4)));
+    if (spec == null || spec.mayLeaveSlot()) {
+      return false;
+    }
+    if (spec.keys().isEmpty()) {
+      return spec.has(CommandFlag.PUBLISHES) || spec.name().equals("time");
+    }
+    int keys = 0;
+    for (; tokens.matches(end, ",") && isKey(end + 1); keys++) {
+      end = tokens.skipSuffixed(end + 1);
+    }
+    return tokens.matches(end, ")")
+        || (spec.hasOneSlot() && spec.keys().getFirst().begin() <= keys);
+  }
+
+  /** Whether the expression that begins here is a declared key. */
+  private boolean isKey(int at) {
+    return tokens.isName(at) && tokens.endsExpression(at + 1)
+        ? keyVariables.computeIfAbsent(tokens.text(at), this::holdsOnlyKeys)
+        : isElementOfKeys(at);
+  }
+
+  private boolean isElementOfKeys(int at) {
+    return tokens.matches(at + 1, "[")
+        && tokens.endsExpression(tokens.skip(at + 1))
+        && keyTables.computeIfAbsent(tokens.text(at), this::isKeyTable);
+  }
+
+  private boolean holdsOnlyKeys(String name) {
+    List<Integer> bindings =
+        tokens.mentions(name).stream()
+            .filter(at -> tokens.isParameter(at) || tokens.assignmentOf(at) >= 0)
+            .toList();
+    return !bindings.isEmpty() && bindings.stream().allMatch(this::isDeclaredAsKey);
+  }
+
+  /** Matches {@code local a, name = KEYS[1], KEYS[2]}. */
+  private boolean isDeclaredAsKey(int name) {
+    int first = tokens.firstInList(name);
+    int value = tokens.assignmentOf(name) + 1;
+    for (int at = first; at < name; at += 2) {
+      value = tokens.skipSuffixed(value) + 1;
+      if (!tokens.matches(value - 1, ",")) {
+        return false;
+      }
+    }
+    return tokens.matches(first - 1, "local") && isElementOfKeys(value);
+  }
+
+  /** Whether the name always stands for the unchanged table of declared keys. */
+  private boolean isKeyTable(String name) {
+    List<Integer> others = tokens.mentions(name).stream().filter(at -> !isRead(at)).toList();
+    return isLibrary
+        ? !others.isEmpty() && others.stream().allMatch(this::isFirstParameterOfCallback)
+        : others.isEmpty() && name.equals("KEYS");
+  }
+
+  private boolean isRead(int table) {
+    return tokens.matches(table - 1, "#")
+        || (tokens.matches(table + 1, "[") && tokens.assignmentOf(table) < 0);
+  }
+
+  private boolean isFirstParameterOfCallback(int parameter) {
+    int function = parameter - 2;
+    if (tokens.matches(function, "function", "(")) {
+      return isRegistered(function);
+    }
+    return tokens.matches(function - 2, "local", "function")
+        && tokens.mentions(tokens.text(function)).stream()
+            .allMatch(at -> at == function || isRegistered(at));
+  }
+
+  private boolean isRegistered(int function) {
+    return tokens.matches(function - 4, "register_function", "(", LuaTokens.STRING, ",")
+        || tokens.matches(
+            function - 8,
+            "register_function",
+            "{",
+            "function_name",
+            "=",
+            LuaTokens.STRING,
+            ",",
+            "callback",
+            "=");
+  }
+}

@@ -1,0 +1,93 @@
+package io.engramdb.node.script;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.commands.AllCommands;
+import io.engramdb.node.engine.value.ValueLimits;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NullMarked
+class DeclaredKeysProofTest {
+  private static final CommandTable TABLE = table();
+  private static final String GET = " return redis.call('get', k[1]) end";
+
+  private static CommandTable table() {
+    CommandTable.Builder builder = new CommandTable.Builder();
+    AllCommands.dataFamilies(new ValueLimits()).forEach(family -> family.register(builder));
+    return builder.build();
+  }
+
+  private static boolean holds(String source) {
+    return DeclaredKeysProof.holdsForScript(Bytes.utf8(source), TABLE::resolve);
+  }
+
+  private static List<String> functions(String source) {
+    return DeclaredKeysProof.provenFunctions(Bytes.utf8("#!lua name=l\n" + source), TABLE::resolve);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "return redis.error_reply('no') -- redis.call('get', 'a')",
+        "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call(\"del\", KEYS[1]) end",
+        "local key = KEYS[1] if key == '' then return end server.pcall('set', key, ARGV[1] .. 'x')",
+        "local n, a, b = tonumber(ARGV[1]), KEYS[1], KEYS[2]; redis.call('rpoplpush', a, b)",
+        "for i = 1, #KEYS do redis.call('hset', KEYS[i], unpack(ARGV)) end"
+      })
+  void aScriptWithOnlyDeclaredKeysIsProven(String source) {
+    assertTrue(holds(source));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "redis.call('get', 'a')",
+        "redis.call('get', ARGV[1])",
+        "redis.call('get', KEYS[1] .. 'x')",
+        "redis.call('get', KEYS[1]:upper())",
+        "redis.call('get', KEYS[2] or 'a')",
+        "redis.call('del', KEYS[1], 'a')",
+        "redis.call('rename' .. 'nx', KEYS[1], 'a')",
+        "redis.call('move', KEYS[1], 1)",
+        "redis.call('sort', KEYS[1], 'by', '*')",
+        "redis.call('dbsize')",
+        "redis.call(unpack(ARGV))",
+        "pcall(redis.call, 'get', 'a')",
+        "local r = redis r.call('get', 'a')",
+        "_G['redis'].call('get', 'a')",
+        "loadstring(ARGV[1])()",
+        "KEYS[1] = 'a' redis.call('get', KEYS[1])",
+        "KEYS[1], ARGV[1] = 'a' redis.call('get', KEYS[1])",
+        "table.insert(KEYS, 'a') redis.call('get', KEYS[2])",
+        "local KEYS = ARGV redis.call('get', KEYS[1])",
+        "local k = KEYS[1] .. 'x' redis.call('get', k)",
+        "local k = KEYS[1] k = 'a' redis.call('get', k)",
+        "local j, k = KEYS[1], 'a' redis.call('get', k)",
+        "local k = KEYS[1] for _, k in ipairs(ARGV) do redis.call('get', k) end",
+        "local k, t = KEYS[1], {} function t.f(_, k) redis.call('get', k) end t.f(1, 'a')",
+        "redis.call('get', KEYS[",
+        "redis.call('"
+      })
+  void anyOtherScriptIsUnproven(String source) {
+    assertFalse(holds(source));
+  }
+
+  @Test
+  void theKeysOfAFunctionAreItsFirstParameter() {
+    String named = "local function f(k)" + GET;
+    assertEquals(List.of("f"), functions("redis.register_function('F', function(k)" + GET + ")"));
+    assertEquals(
+        List.of("g"), functions(named + " redis.register_function{function_name='g', callback=f}"));
+    assertEquals(List.of(), functions("redis.register_function('f', function(_, k)" + GET + ")"));
+    assertEquals(
+        List.of(), functions(named + " redis.register_function('g', function(_, a) f(a) end)"));
+  }
+}
