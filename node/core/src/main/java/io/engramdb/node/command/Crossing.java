@@ -12,15 +12,40 @@ import org.jspecify.annotations.Nullable;
  *     does
  */
 @NullMarked
-public record Crossing(Way way, @Nullable Predicate<Args> unnamedKeys) implements CommandTrait {
-  public static final Crossing GATHER = new Crossing(Way.GATHER, null);
-  public static final Crossing SPLIT = new Crossing(Way.SPLIT, null);
-  public static final Crossing SPLIT_AFTER_TRIAL = new Crossing(Way.SPLIT_AFTER_TRIAL, null);
-  public static final Crossing STREAMS = new Crossing(Way.STREAMS, null);
-  public static final Crossing FIRST_FOUND = new Crossing(Way.FIRST_FOUND, null);
-  public static final Crossing LIST_MOVE = new Crossing(Way.LIST_MOVE, null);
-  public static final Crossing SET_MOVE = new Crossing(Way.SET_MOVE, null);
-  public static final Crossing NONE = new Crossing(Way.NONE, null);
+public record Crossing(Way way, @Nullable Predicate<Args> unnamedKeys, Need need)
+    implements CommandTrait {
+  public static final Crossing GATHER = new Crossing(Way.GATHER, null, Need.WHOLE);
+  public static final Crossing SPLIT = new Crossing(Way.SPLIT, null, Need.WHOLE);
+  public static final Crossing SPLIT_AFTER_TRIAL =
+      new Crossing(Way.SPLIT_AFTER_TRIAL, null, Need.WHOLE);
+  public static final Crossing STREAMS = new Crossing(Way.STREAMS, null, Need.WHOLE);
+  public static final Crossing FIRST_FOUND = new Crossing(Way.FIRST_FOUND, null, Need.WHOLE);
+  public static final Crossing LIST_MOVE = new Crossing(Way.LIST_MOVE, null, Need.WHOLE);
+  public static final Crossing SET_MOVE = new Crossing(Way.SET_MOVE, null, Need.WHOLE);
+  public static final Crossing NONE = new Crossing(Way.NONE, null, Need.WHOLE);
+
+  /** What a gathered command needs of a large value. */
+  public enum Need {
+    WHOLE,
+    /** The members that the smallest source has. */
+    INTERSECTION,
+    /** Only the number of those members. */
+    INTERSECTION_SIZE,
+    /** The members that the first source has. */
+    DIFFERENCE,
+    /** Of a source that is also the destination, the members that the others have. */
+    UNION,
+    /** Of a source that is also the destination, as many bytes as the others have. */
+    BITS,
+    /** The members in a range. */
+    RANGE,
+    /** The members in a geographic area. */
+    AREA,
+    /** The selected elements, and the strings and fields that the patterns name. */
+    SORTED,
+    /** Nothing, until the command has decided to put the value under its second key. */
+    TRANSFER
+  }
 
   /** The coordinator's ways to run a command. */
   public enum Way {
@@ -47,7 +72,11 @@ public record Crossing(Way way, @Nullable Predicate<Args> unnamedKeys) implement
    * concerns all keys, and waits until no transaction has prepared any.
    */
   public static Crossing withUnnamedKeysIf(Predicate<Args> condition) {
-    return new Crossing(Way.GATHER, condition);
+    return new Crossing(Way.GATHER, condition, Need.WHOLE);
+  }
+
+  public Crossing needing(Need part) {
+    return new Crossing(way, unnamedKeys, part);
   }
 
   public boolean usesUnnamedKeys(Args request) {

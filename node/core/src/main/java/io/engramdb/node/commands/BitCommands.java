@@ -23,6 +23,8 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.Crossing.Need;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
@@ -98,7 +100,7 @@ final class BitCommands implements CommandFamily {
     table
         .write("bitop", "2.6.0", -4, combined, EFFECTS, BitCommands::bitOp)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.STORE, STRING, "set"));
+        .add(STORES, events(Shape.STORE, STRING, "set"), Crossing.GATHER.needing(Need.BITS));
   }
 
   private static boolean writesBits(Args request) {

@@ -21,6 +21,8 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.Crossing.Need;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
@@ -93,15 +95,24 @@ final class GeoCommands implements CommandFamily {
     table
         .write("geosearchstore", "6.2.0", -8, stored, EFFECTS, search(Form.SEARCH_STORE))
         .flags(DENYOOM)
-        .add(STORES, events(Shape.STORE, SORTED_SET, "geosearchstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SORTED_SET, "geosearchstore"),
+            Crossing.GATHER.needing(Need.AREA));
     table
         .write("georadius", "3.2.0", -6, storing(source, 6), EFFECTS, search(Form.RADIUS))
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.STORE, SORTED_SET, "georadiusstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SORTED_SET, "georadiusstore"),
+            Crossing.GATHER.needing(Need.AREA));
     table
         .write("georadiusbymember", "3.2.0", -5, storing(source, 5), EFFECTS, search(Form.MEMBER))
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.STORE, SORTED_SET, "georadiusstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SORTED_SET, "georadiusstore"),
+            Crossing.GATHER.needing(Need.AREA));
   }
 
   private static List<KeySpec> storing(KeySpec source, int from) {

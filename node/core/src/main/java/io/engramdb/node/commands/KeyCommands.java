@@ -42,6 +42,8 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.Crossing.Need;
 import io.engramdb.node.command.DatabaseUse;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.GlobPattern;
@@ -195,21 +197,29 @@ final class KeyCommands implements CommandFamily {
     KeySpec inserted = KeySpec.key(2).with(OW, INSERT);
     table
         .write("rename", "1.0.0", 3, List.of(source, over), VERBATIM, KeyCommands::rename)
-        .add(STORES, KeyEvents.withoutName(Shape.RENAME));
+        .add(STORES, KeyEvents.withoutName(Shape.RENAME), Crossing.GATHER.needing(Need.TRANSFER));
     table
         .write("renamenx", "1.0.0", 3, List.of(source, inserted), VERBATIM, KeyCommands::renameNx)
         .flags(FAST)
-        .add(STORES, KeyEvents.withoutName(Shape.RENAME));
+        .add(STORES, KeyEvents.withoutName(Shape.RENAME), Crossing.GATHER.needing(Need.TRANSFER));
     List<KeySpec> copied = List.of(KeySpec.key(1).with(RO, ACCESS), over);
     table
         .write("copy", "6.2.0", -3, copied, VERBATIM, KeyCommands::copy)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.RESTORE, GENERIC, "copy_to"), DatabaseUse.SELECTED_AND_OPTION);
+        .add(
+            STORES,
+            events(Shape.RESTORE, GENERIC, "copy_to"),
+            DatabaseUse.SELECTED_AND_OPTION,
+            Crossing.GATHER.needing(Need.TRANSFER));
     List<KeySpec> moved = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE));
     table
         .write("move", "1.0.0", 3, moved, VERBATIM, KeyCommands::move)
         .flags(FAST)
-        .add(CHANGES, KeyEvents.withoutName(Shape.MOVE), DatabaseUse.SELECTED_AND_LAST);
+        .add(
+            CHANGES,
+            KeyEvents.withoutName(Shape.MOVE),
+            DatabaseUse.SELECTED_AND_LAST,
+            Crossing.GATHER.needing(Need.TRANSFER));
   }
 
   private static void registerObject(CommandTable.Builder table) {

@@ -27,6 +27,7 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.Crossing.Need;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyEvents.Shape;
@@ -113,28 +114,38 @@ final class SetCommands implements CommandFamily {
   private void registerAlgebra(CommandTable.Builder table) {
     List<KeySpec> all = List.of(KeySpec.keys(1, -1, 1).with(RO, ACCESS));
     List<KeySpec> counted = List.of(KeySpec.countedAt(1).with(RO, ACCESS));
-    table.read("sinter", "1.0.0", -2, all, SetCommands::sInter).add(READS);
+    table
+        .read("sinter", "1.0.0", -2, all, SetCommands::sInter)
+        .add(READS, Crossing.GATHER.needing(Need.INTERSECTION));
     table
         .read("sintercard", "7.0.0", -3, counted, SetCommands::sInterCard)
         .flags(MOVABLE_KEYS)
-        .add(READS);
+        .add(READS, Crossing.GATHER.needing(Need.INTERSECTION_SIZE));
     table.read("sunion", "1.0.0", -2, all, this::sUnion).add(READS);
-    table.read("sdiff", "1.0.0", -2, all, this::sDiff).add(READS);
+    table
+        .read("sdiff", "1.0.0", -2, all, this::sDiff)
+        .add(READS, Crossing.GATHER.needing(Need.DIFFERENCE));
     KeySpec sources = KeySpec.keys(2, -1, 1).with(RO, ACCESS);
     List<KeySpec> updated = List.of(KeySpec.key(1).with(RW, UPDATE), sources);
     List<KeySpec> over = List.of(KeySpec.key(1).with(OW, UPDATE), sources);
     table
         .write("sinterstore", "1.0.0", -3, updated, VERBATIM, this::sInterStore)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.STORE, SET, "sinterstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SET, "sinterstore"),
+            Crossing.GATHER.needing(Need.INTERSECTION));
     table
         .write("sunionstore", "1.0.0", -3, over, VERBATIM, this::sUnionStore)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.STORE, SET, "sunionstore"));
+        .add(STORES, events(Shape.STORE, SET, "sunionstore"), Crossing.GATHER.needing(Need.UNION));
     table
         .write("sdiffstore", "1.0.0", -3, over, VERBATIM, this::sDiffStore)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.STORE, SET, "sdiffstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SET, "sdiffstore"),
+            Crossing.GATHER.needing(Need.DIFFERENCE));
   }
 
   // --- reading

@@ -74,7 +74,8 @@ final class SortCommands implements CommandFamily {
   @Override
   public void register(CommandTable.Builder table) {
     table.group(CommandGroup.GENERIC, FeatureVersion.INITIAL);
-    Crossing patterns = Crossing.withUnnamedKeysIf(SortCommands::hasPatterns);
+    Crossing patterns =
+        Crossing.withUnnamedKeysIf(SortCommands::hasPatterns).needing(Crossing.Need.SORTED);
     KeySpec source = KeySpec.key(1).with(RO, ACCESS);
     KeySpec stored =
         KeySpec.afterLastKeyword("STORE", 2, Map.of("BY", 1, "GET", 1, "LIMIT", 2))

@@ -5,13 +5,14 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.StringValue;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pattern of SORT: the element takes the place of its first star; behind an arrow after the star
  * stands the field of a hash; {@code #} is the element itself.
  */
-final class SortPattern {
+public final class SortPattern {
 
   private final byte[] pattern;
   private final int star;
@@ -19,7 +20,7 @@ final class SortPattern {
   /** Place of the arrow, or the pattern's length. */
   private final int arrow;
 
-  SortPattern(byte[] pattern) {
+  public SortPattern(byte[] pattern) {
     this.pattern = pattern;
     this.star = indexOf('*', 0);
     this.arrow = arrow();
@@ -46,8 +47,22 @@ final class SortPattern {
     return pattern.length;
   }
 
-  boolean hasStar() {
+  public boolean hasStar() {
     return star >= 0;
+  }
+
+  /** The key that a pattern with a star names for an element. */
+  public byte[] keyOf(byte[] element) {
+    byte[] key = new byte[arrow - 1 + element.length];
+    System.arraycopy(pattern, 0, key, 0, star);
+    System.arraycopy(element, 0, key, star, element.length);
+    System.arraycopy(pattern, star + 1, key, star + element.length, arrow - star - 1);
+    return key;
+  }
+
+  /** Null if the pattern names strings. */
+  public byte @Nullable [] field() {
+    return arrow == pattern.length ? null : Arrays.copyOfRange(pattern, arrow + 2, pattern.length);
   }
 
   /** What the pattern leads to for that element, or null. */
@@ -59,10 +74,7 @@ final class SortPattern {
       return null;
     }
     cx.memory().require((long) arrow + element.length);
-    byte[] key = new byte[arrow - 1 + element.length];
-    System.arraycopy(pattern, 0, key, 0, star);
-    System.arraycopy(element, 0, key, star, element.length);
-    System.arraycopy(pattern, star + 1, key, star + element.length, arrow - star - 1);
+    byte[] key = keyOf(element);
     Entry entry = cx.db().read(key, 0, key.length);
     if (entry == null) {
       return null;

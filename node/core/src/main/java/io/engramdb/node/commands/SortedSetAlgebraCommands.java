@@ -20,6 +20,8 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.Crossing.Need;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
@@ -81,26 +83,41 @@ final class SortedSetAlgebraCommands implements CommandFamily {
     table.group(CommandGroup.SORTED_SET, FeatureVersion.INITIAL);
     List<KeySpec> read = List.of(KeySpec.countedAt(1).with(RO, ACCESS));
     table.read("zunion", "6.2.0", -3, read, this::zUnion).flags(MOVABLE_KEYS).add(READS);
-    table.read("zinter", "6.2.0", -3, read, this::zInter).flags(MOVABLE_KEYS).add(READS);
-    table.read("zdiff", "6.2.0", -3, read, this::zDiff).flags(MOVABLE_KEYS).add(READS);
+    table
+        .read("zinter", "6.2.0", -3, read, this::zInter)
+        .flags(MOVABLE_KEYS)
+        .add(READS, Crossing.GATHER.needing(Need.INTERSECTION));
+    table
+        .read("zdiff", "6.2.0", -3, read, this::zDiff)
+        .flags(MOVABLE_KEYS)
+        .add(READS, Crossing.GATHER.needing(Need.DIFFERENCE));
     table
         .read("zintercard", "7.0.0", -3, read, SortedSetAlgebraCommands::zInterCard)
         .flags(MOVABLE_KEYS)
-        .add(READS);
+        .add(READS, Crossing.GATHER.needing(Need.INTERSECTION_SIZE));
     List<KeySpec> stored =
         List.of(KeySpec.key(1).with(OW, UPDATE), KeySpec.countedAt(2).with(RO, ACCESS));
     table
         .write("zunionstore", "2.0.0", -4, stored, EFFECTS, this::zUnionStore)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.STORE, SORTED_SET, "zunionstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SORTED_SET, "zunionstore"),
+            Crossing.GATHER.needing(Need.UNION));
     table
         .write("zinterstore", "2.0.0", -4, stored, EFFECTS, this::zInterStore)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.STORE, SORTED_SET, "zinterstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SORTED_SET, "zinterstore"),
+            Crossing.GATHER.needing(Need.INTERSECTION));
     table
         .write("zdiffstore", "6.2.0", -4, stored, VERBATIM, this::zDiffStore)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.STORE, SORTED_SET, "zdiffstore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SORTED_SET, "zdiffstore"),
+            Crossing.GATHER.needing(Need.DIFFERENCE));
   }
 
   /** One set or sorted set that takes part; null stands for an absent key. */

@@ -23,6 +23,8 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.Crossing.Need;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents.Shape;
 import io.engramdb.node.command.KeySpec;
@@ -86,7 +88,10 @@ final class SortedSetRangeCommands implements CommandFamily {
     table
         .write("zrangestore", "6.2.0", -5, stored, EFFECTS, this::zRangeStore)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.STORE, SORTED_SET, "zrangestore"));
+        .add(
+            STORES,
+            events(Shape.STORE, SORTED_SET, "zrangestore"),
+            Crossing.GATHER.needing(Need.RANGE));
     List<KeySpec> delete = List.of(KeySpec.key(1).with(RW, DELETE));
     table
         .write(

@@ -165,7 +165,11 @@ final class SeriesIndex implements ValueIndex {
 
   @Override
   public void remove(ByteRange key) {
-    Member member = Objects.requireNonNull(find(members, key));
+    Member member = find(members, key);
+    if (member == null) {
+      // The placeholder of a series on another shard.
+      return;
+    }
     members.remove(member);
     sizeBytes -= member.sizeBytes();
     for (Posting posting = member.first; posting != null; posting = posting.sibling) {

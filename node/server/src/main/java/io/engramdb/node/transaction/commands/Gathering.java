@@ -1,17 +1,18 @@
 package io.engramdb.node.transaction.commands;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
-import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.Crossing.Need;
 import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyFlag;
-import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.StringValue;
+import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.pubsub.KeyEvent;
 import io.engramdb.node.shard.StepRunner;
 import io.engramdb.node.transaction.common.Host;
@@ -29,39 +30,41 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * Runs any command across shards: fetches the values that it reads, runs its handler on them in the
- * scratch databases, and sends the keys that it has changed to their shards.
+ * scratch databases, and sends the keys that it has changed to their shards. Of a large value it
+ * fetches only the command's {@link Need}.
  */
 final class Gathering {
-  private static final byte[] REPLACE = Resp.ascii("REPLACE");
-  private static final byte[] ABSTTL = Resp.ascii("ABSTTL");
-  private static final byte[] PXAT = Resp.ascii("PXAT");
-
-  /** A key that exists. It has no payload if the command only overwrites it. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Fetched(byte @Nullable [] payload, long expireAtMs) {}
-
   /** The command's reply and the steps that store its results, or else further keys to fetch. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Run(
-      byte[] reply, Map<DatabaseKey, Step.Builder> results, List<DatabaseKey> more) {}
+      byte[] reply, Map<DatabaseKey, List<Step.Builder>> results, List<DatabaseKey> more) {}
 
   private final Host host;
   private final Scratch scratch;
   private final Attempt attempt;
   private final Invocation command;
-  private final Set<DatabaseKey> requested = new HashSet<>();
-  private final Map<DatabaseKey, Fetched> fetched = new LinkedHashMap<>();
-  private byte @Nullable [] refusal;
+  private final Operands operands;
+  private final Need need;
+  private final boolean hasPatterns;
+  private final GatherPlan unchanged;
+  private final Map<DatabaseKey, Set<KeyFlag>> uses = new LinkedHashMap<>();
 
   Gathering(Host host, Scratch scratch, Attempt attempt, Invocation command) {
     this.host = host;
     this.scratch = scratch;
     this.attempt = attempt;
     this.command = command;
+    operands = new Operands(host, scratch, attempt, command);
+    need = command.spec().crossing().need();
+    hasPatterns = command.spec().crossing().usesUnnamedKeys(command.args());
+    unchanged = GatherPlan.of(command.args());
+    for (Use use : command.keys()) {
+      uses.computeIfAbsent(use.key(), _ -> new HashSet<>()).addAll(use.flags());
+    }
   }
 
   static StepRunner.Setting settingOf(Invocation command, long nowMs) {
@@ -72,137 +75,167 @@ final class Gathering {
   }
 
   CompletableFuture<Answer> run() {
-    Map<DatabaseKey, Set<KeyFlag>> uses = new LinkedHashMap<>();
-    for (Use use : command.keys()) {
-      uses.computeIfAbsent(use.key(), _ -> new HashSet<>()).addAll(use.flags());
+    List<String> shards = uses.keySet().stream().map(operands::shardOf).distinct().toList();
+    if (shards.size() == 1 && command.spec().onlyReads() && !hasPatterns) {
+      return attempt
+          .run(shards.getFirst(), command.step(Messages.wordsOf(command.args())), false)
+          .thenApply(Answer::of);
     }
-    List<CompletableFuture<Boolean>> fetches = new ArrayList<>();
-    uses.forEach((key, flags) -> fetches.add(fetch(key, flags)));
-    return Attempt.all(fetches).thenCompose(_ -> compute());
+    return Operands.all(uses.entrySet().stream().map(use -> fetch(use.getKey(), use.getValue())))
+        .thenCompose(_ -> plan())
+        .thenCompose(this::finish);
   }
 
-  private CompletableFuture<Boolean> fetch(DatabaseKey key, Set<KeyFlag> flags) {
-    requested.add(key);
-    boolean changes = flags.contains(KeyFlag.RW);
-    boolean reads =
-        changes
-            || flags.contains(KeyFlag.RO)
-            || host.hub().reportsOverwrites()
-            || command.spec().crossing().usesUnnamedKeys(command.args());
-    var expiry = attempt.require(key, command.step("pexpiretime", key));
-    if (!reads) {
-      return expiry.thenApply(time -> add(key, null, time));
+  private CompletableFuture<?> fetch(DatabaseKey key, Set<KeyFlag> flags) {
+    // SINTERSTORE declares its destination RW, but only overwrites it.
+    boolean changes = flags.contains(KeyFlag.RW) && need != Need.INTERSECTION;
+    if (!changes && !flags.contains(KeyFlag.RO)) {
+      return operands.fetchHeader(key);
     }
-    return attempt
-        .run(key, command.step("dump", key))
-        .thenCombine(
-            expiry,
-            (dump, time) -> {
-              byte[] reply = dump.getReply().toByteArray();
-              if (EncodedReply.isError(reply) || (changes && dump.getLinked())) {
-                refusal =
-                    EncodedReply.isError(reply)
-                        ? reply
-                        : EncodedReply.error(CommandError.LINK_LEAVES_SHARD);
-                return false;
+    boolean whole =
+        switch (need) {
+          case WHOLE -> true;
+          case UNION, BITS -> !flags.contains(KeyFlag.OW);
+          default -> false;
+        };
+    int shareBytes = Math.clamp(host.limitBytes() / 4 / uses.size(), 1, Operands.SMALL_BYTES);
+    return operands.fetch(key, whole ? 0 : shareBytes, changes);
+  }
+
+  private CompletableFuture<GatherPlan> plan() {
+    if (operands.refusal() != null
+        || (!hasPatterns && uses.keySet().stream().noneMatch(operands::isLarge))) {
+      return completedFuture(unchanged);
+    }
+    return switch (need) {
+      case WHOLE -> completedFuture(unchanged);
+      case INTERSECTION, INTERSECTION_SIZE -> ifValid(() -> MemberFilter.plan(operands));
+      case DIFFERENCE ->
+          ifValid(
+              () ->
+                  SourceUpdates.suitsDifference(operands)
+                      ? SourceUpdates.difference(operands)
+                      : MemberFilter.plan(operands));
+      case UNION -> ifValid(() -> SourceUpdates.union(operands));
+      case BITS -> ifValid(() -> SourceUpdates.bits(operands));
+      case RANGE -> ifValid(() -> Selections.range(operands));
+      case AREA ->
+          Selections.fetchCenters(operands)
+              .thenCompose(_ -> ifValid(() -> Selections.area(operands)));
+      case SORTED -> ifValid(() -> new Sorting(operands).plan());
+      case TRANSFER -> transfer();
+    };
+  }
+
+  /**
+   * The handler finds errors of syntax, type and permission without the content of large values.
+   */
+  private CompletableFuture<GatherPlan> ifValid(Supplier<CompletableFuture<GatherPlan>> planner) {
+    return EncodedReply.isError(operands.withAll(() -> runHandler(command.args())))
+        ? completedFuture(unchanged)
+        : planner.get();
+  }
+
+  /** Passes a value on without decoding it, and only if the command stores it. */
+  private CompletableFuture<GatherPlan> transfer() {
+    DatabaseKey source = command.keys().getFirst().key();
+    DatabaseKey target = command.keys().getLast().key();
+    boolean stores =
+        operands.withAll(
+            () -> {
+              var _ = runHandler(command.args());
+              return scratch.changed.contains(target);
+            });
+    if (!stores) {
+      return completedFuture(unchanged);
+    }
+    boolean isString = operands.summary(source).type().equals(ValueType.STRING.wireName());
+    long expireAtMs = operands.expireAtMs(source);
+    return operands
+        .askShard(source, new Words(isString ? "get" : "dump", source))
+        .thenApply(
+            reply -> {
+              if (operands.refuses(reply)) {
+                return unchanged;
               }
-              return !Resp.isNil(reply) && add(key, Resp.bulk(reply), time);
+              operands.hold(reply.length);
+              Words write =
+                  isString
+                      ? Operands.setting(target, Resp.bulk(reply), expireAtMs)
+                      : Operands.restoring(target, Resp.bulk(reply), expireAtMs);
+              return unchanged.writing(target, List.of(write));
             });
   }
 
-  private boolean add(DatabaseKey key, byte @Nullable [] payload, Result expiry) {
-    long expireAtMs = Resp.number(expiry.getReply().toByteArray());
-    boolean exists = expireAtMs >= Entry.NO_EXPIRY;
-    if (exists) {
-      fetched.put(key, new Fetched(payload, expireAtMs));
-    }
-    return exists;
-  }
-
-  private CompletableFuture<Answer> compute() {
+  private CompletableFuture<Answer> finish(GatherPlan plan) {
+    byte[] refusal = operands.refusal();
     if (refusal != null) {
-      return CompletableFuture.completedFuture(Answer.of(refusal));
+      return completedFuture(Answer.of(refusal));
     }
-    host.shard().beginTurn();
-    Run run = scratch.use(this::runHandler);
+    Run run = operands.withAll(() -> execute(plan));
     if (!run.more().isEmpty()) {
-      return Attempt.all(run.more().stream().map(key -> fetch(key, Set.of(KeyFlag.RO))).toList())
-          .thenCompose(_ -> compute());
+      return Operands.all(run.more().stream().map(key -> operands.fetch(key, 0, false)))
+          .thenCompose(_ -> finish(plan));
     }
     attempt.hold(run.reply().length);
     List<CompletableFuture<Result>> stored = new ArrayList<>();
-    run.results().forEach((key, step) -> stored.add(attempt.require(key, step)));
+    run.results()
+        .forEach((key, steps) -> steps.forEach(step -> stored.add(attempt.require(key, step))));
     return Attempt.all(stored).thenApply(_ -> Answer.of(run.reply()));
   }
 
-  private Run runHandler() {
-    fetched.forEach(this::restore);
+  private Run execute(GatherPlan plan) {
+    byte[] reply = runHandler(plan.request());
+    List<DatabaseKey> more =
+        scratch.missed.stream().filter(key -> !operands.wasRequested(key)).toList();
+    return new Run(
+        plan.reply() == null || EncodedReply.isError(reply) ? reply : plan.reply(),
+        more.isEmpty() ? results(plan) : Map.of(),
+        more);
+  }
+
+  private byte[] runHandler(Args request) {
     scratch.beginRecording();
     StepRunner.Setting setting = settingOf(command, host.shard().nowMs());
     ConnectedClient session = host.clients().apply(command.caller().getClient());
     // The handler may forbid the client to cache its reply.
     setting.client().tracking = session == null ? null : session.state().tracking;
-    byte[] reply = scratch.run(command.spec(), command.args(), setting).reply();
-    List<DatabaseKey> more =
-        scratch.missed.stream().filter(key -> !requested.contains(key)).toList();
-    return new Run(reply, more.isEmpty() ? results() : Map.of(), more);
+    return scratch.run(command.spec(), request, setting).reply();
   }
 
-  private Map<DatabaseKey, Step.Builder> results() {
+  private Map<DatabaseKey, List<Step.Builder>> results(GatherPlan plan) {
     scratch.countLookups();
     List<KeyEvent> events = List.copyOf(scratch.events);
-    Map<DatabaseKey, Step.Builder> results = new LinkedHashMap<>();
+    Map<DatabaseKey, List<Step.Builder>> results = new LinkedHashMap<>();
     for (DatabaseKey key : List.copyOf(scratch.changed)) {
-      results.put(key, storing(key).setHasEvents(scratch.collectsEvents()));
+      List<Words> writes =
+          Objects.requireNonNullElseGet(plan.writes().get(key), () -> List.of(storing(key)));
+      results.put(
+          key,
+          writes.stream()
+              .map(write -> operands.step(key, write).setHasEvents(scratch.collectsEvents()))
+              .toList());
     }
     // The event of an unchanged key, such as a miss, travels with a step that does nothing.
     for (KeyEvent event : events) {
       results
-          .computeIfAbsent(event.key(), key -> command.step("type", key))
+          .computeIfAbsent(event.key(), key -> List.of(command.step("type", key)))
+          .getLast()
           .addEvents(Messages.of(event));
     }
     return results;
   }
 
-  private void restore(DatabaseKey key, Fetched value) {
-    byte[] payload = value.payload();
-    if (payload == null) {
-      scratch.put(key, StringValue.owning(new byte[0]), value.expireAtMs(), false);
-    } else {
-      runInScratch(command.step("restore", key, timeOf(value.expireAtMs()), payload, ABSTTL));
-    }
-  }
-
-  private static byte[] timeOf(long expireAtMs) {
-    return Numbers.bytes(expireAtMs == Entry.NO_EXPIRY ? 0 : expireAtMs);
-  }
-
-  private Step.Builder storing(DatabaseKey key) {
+  private Words storing(DatabaseKey key) {
     Entry entry = scratch.find(key);
     if (entry == null) {
-      return command.step("del", key);
+      return new Words("del", key);
     }
     long expireAtMs = scratch.expireAtMs(key, entry);
     if (entry.peekValue() instanceof StringValue string) {
-      return expireAtMs == Entry.NO_EXPIRY
-          ? command.step("set", key, string.range().copy())
-          : command.step("set", key, string.range().copy(), PXAT, timeOf(expireAtMs));
+      return Operands.setting(key, string.range().copy(), expireAtMs);
     }
-    byte[] payload = Resp.bulk(runInScratch(command.step("dump", key)));
-    return command.step("restore", key, timeOf(expireAtMs), payload, REPLACE, ABSTTL);
-  }
-
-  private byte[] runInScratch(Step.Builder step) {
-    Args args = Messages.argsOf(step.getCommand().getWordsList());
-    CommandSpec spec = Objects.requireNonNull(host.shard().commandTable().resolve(args));
-    ClientState client = Scratch.clientOf(step.getCaller(), step.getCommand().getDatabase());
-    StepRunner.Setting setting =
-        new StepRunner.Setting(client, host.shard().nowMs(), true, false, false);
-    byte[] reply = scratch.run(spec, args, setting).reply();
-    CommandError error = Resp.errorOf(reply);
-    if (error != null) {
-      throw error;
-    }
-    return reply;
+    byte[] payload = Resp.bulk(operands.require(key, new Words("dump", key).toArgs()));
+    return Operands.restoring(key, payload, expireAtMs);
   }
 }

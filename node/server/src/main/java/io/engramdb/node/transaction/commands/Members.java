@@ -1,0 +1,88 @@
+package io.engramdb.node.transaction.commands;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.engramdb.node.command.EncodedReply;
+import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.engine.value.ValueType;
+import io.engramdb.node.transaction.common.Resp;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Some members, and what one set or sorted set has of them.
+ *
+ * @param scores for each member, null if it is absent. In a set, every score is 1
+ */
+record Members(List<byte[]> names, List<byte @Nullable []> scores) {
+  private static final byte[] ONE = Resp.ascii("1");
+
+  static boolean isSorted(Operands operands, DatabaseKey key) {
+    return operands.summary(key).type().equals(ValueType.SORTED_SET.wireName());
+  }
+
+  static Members ofSet(List<byte[]> names) {
+    return new Members(names, Collections.<byte @Nullable []>nCopies(names.size(), ONE));
+  }
+
+  /** Reads a reply to WITHSCORES. */
+  static Members ofPairs(byte[] reply) {
+    Members members = new Members(new ArrayList<>(), new ArrayList<>());
+    for (Iterator<byte[]> words = Words.ofReply(Operands.checked(reply)).iterator();
+        words.hasNext(); ) {
+      members.names.add(words.next());
+      members.scores.add(words.next());
+    }
+    return members;
+  }
+
+  static CompletableFuture<Members> lookUp(Operands operands, DatabaseKey key, List<byte[]> names) {
+    if (names.isEmpty()) {
+      return completedFuture(ofSet(names));
+    }
+    boolean sorted = isSorted(operands, key);
+    return operands
+        .ask(key, new Words(sorted ? "zmscore" : "smismember", key).addAll(names))
+        .thenApply(
+            reply -> {
+              List<byte @Nullable []> scores = new ArrayList<>();
+              for (byte[] each : EncodedReply.elements(Operands.checked(reply))) {
+                if (sorted) {
+                  scores.add(Resp.isNil(each) ? null : Resp.bulk(each));
+                } else {
+                  scores.add(Resp.number(each) == 0 ? null : ONE);
+                }
+              }
+              return new Members(names, scores);
+            });
+  }
+
+  int size() {
+    return names.size();
+  }
+
+  boolean has(int index) {
+    return scores.get(index) != null;
+  }
+
+  /** Adds the selected members that are present to a key's excerpt. */
+  void addTo(Operands operands, DatabaseKey key, IntPredicate selected) {
+    boolean sorted = isSorted(operands, key);
+    List<byte[]> arguments = new ArrayList<>();
+    for (int i = 0; i < size(); i++) {
+      byte[] score = scores.get(i);
+      if (score != null && selected.test(i)) {
+        if (sorted) {
+          arguments.add(score);
+        }
+        arguments.add(names.get(i));
+      }
+    }
+    operands.extendExcerpt(key, sorted ? "zadd" : "sadd", arguments);
+  }
+}
