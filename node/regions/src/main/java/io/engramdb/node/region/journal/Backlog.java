@@ -163,6 +163,14 @@ final class Backlog {
     return strays;
   }
 
+  /** Whether this primary knows that a key of its slots lacks a late operation. */
+  boolean isStale(Journal journal) {
+    return journal.stale
+        && journal.base != null
+        && journal.generation == generation
+        && keeps(journal.slot);
+  }
+
   void markStale(Journal journal) {
     staleCount += journal.stale ? 0 : 1;
     journal.stale = true;

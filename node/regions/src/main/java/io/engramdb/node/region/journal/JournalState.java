@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.base.Xxh3;
 import io.engramdb.node.command.Args;
@@ -70,6 +71,7 @@ final class JournalState implements KeyedState {
 
   /** Issues an own stamp above all that the shard knows. */
   Stamp nextStamp(long logTime) {
+    Stamp previous = latest;
     if (logTime > latest.logTime()) {
       latest = new Stamp(logTime, 0, ownId);
     } else if (latest.region() == ownId && latest.counter() < Integer.MAX_VALUE) {
@@ -77,6 +79,7 @@ final class JournalState implements KeyedState {
     } else {
       latest = new Stamp(latest.logTime() + (latest.region() < ownId ? 0 : 1), 0, ownId);
     }
+    Invariant.check(latest.isAfter(previous), "the stamp at %d does not increase", logTime);
     return latest;
   }
 

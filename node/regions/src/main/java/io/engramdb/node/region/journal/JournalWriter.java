@@ -2,6 +2,7 @@ package io.engramdb.node.region.journal;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.EffectRecorder;
@@ -209,6 +210,8 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
 
   @Override
   public void record(Operation operation) {
+    int origin = operation.stamp().region();
+    Invariant.check(origin == state.ownId, "an own write has a stamp of region %d", origin);
     Journal journal = operation.needsJournal() ? openIfReadable(operation) : null;
     if (journal == null) {
       log(operation);
@@ -333,6 +336,9 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
       }
     }
     for (Journal journal : journals) {
+      Invariant.check(
+          journal.newest.isAfter(stable) || !backlog.isStale(journal),
+          "a stale key loses its journal");
       state.settle(journal, stable, shard.commandTable());
       journal.differsAnywhere |= journal.stale;
     }

@@ -114,6 +114,7 @@ final class Refresher {
   }
 
   private void begin(Journal journal) {
+    Invariant.check(!journal.hasGap(), "a refresh lacks the operations of a gap");
     shard.memory().force(journal.sizeBytes());
     journal.refresh = new Refresh(journal);
     backlog.markFresh(journal);

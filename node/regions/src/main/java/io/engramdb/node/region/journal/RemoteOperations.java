@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.RegionRule.Update;
@@ -70,7 +71,15 @@ final class RemoteOperations {
   List<Journal> apply(List<Operation> operations) {
     List<Journal> stale = new ArrayList<>();
     writer.conflicts.update();
+    long logTime = shard.time().logTime();
     for (Operation operation : operations) {
+      Stamp stamp = operation.stamp();
+      Invariant.check(stamp.region() != state.ownId, "an own operation is applied again");
+      Invariant.check(
+          stamp.logTime() < logTime,
+          "an operation of %d is applied at %d",
+          stamp.logTime(),
+          logTime);
       writer.expireIfDue(operation.database(), operation.key());
       if (operation.needsJournal()) {
         apply(writer.open(operation), operation, stale);
