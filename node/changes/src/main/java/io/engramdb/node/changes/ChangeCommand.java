@@ -1,5 +1,6 @@
 package io.engramdb.node.changes;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
@@ -60,10 +61,9 @@ abstract class ChangeCommand implements AsyncReply {
 
   /** Continues in a task of its own, so that steps that end at once do not nest. */
   final <T> void then(CompletableFuture<T> stage, Consumer<T> next) {
-    var _ =
-        stage.whenComplete(
-            (_, _) ->
-                node.host().scheduler().execute(() -> guarded(() -> next.accept(stage.join()))));
+    Futures.whenDone(
+        stage,
+        (_, _) -> node.host().scheduler().execute(() -> guarded(() -> next.accept(stage.join()))));
   }
 
   final void thenAll(List<CompletableFuture<ShardReply>> calls, Consumer<List<ShardReply>> next) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.changes;
 
 import com.google.protobuf.ByteString;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.ChangeStart.From;
 import io.engramdb.node.changes.v1.CursorData;
@@ -75,19 +76,18 @@ public final class LogReader {
 
   private static <T> CompletableFuture<T> run(ChangeCommand command, Supplier<T> result) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
-    var _ =
-        command
-            .completion()
-            .thenRun(
-                () -> {
-                  CommandError failure = command.failure();
-                  if (failure == null) {
-                    outcome.complete(result.get());
-                  } else {
-                    outcome.completeExceptionally(failure);
-                  }
-                });
-    var _ = outcome.whenComplete((_, _) -> command.ended());
+    Futures.whenDone(
+        command.completion(),
+        (_, thrown) -> {
+          Throwable failure = thrown != null ? thrown : command.failure();
+          if (failure == null) {
+            outcome.complete(result.get());
+          } else {
+            outcome.completeExceptionally(failure);
+          }
+        },
+        outcome::completeExceptionally);
+    Futures.whenDone(outcome, (_, _) -> command.ended());
     command.start();
     return outcome;
   }

@@ -2,6 +2,7 @@ package io.engramdb.node.changes;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.v1.ShardReply;
 import io.engramdb.node.changes.v1.ShardReply.Status;
@@ -71,7 +72,7 @@ final class ShardCalls {
     Part at = Part.awaiting(part.shard(), index, new Move(SlotSet.NONE, "", ""));
     CompletableFuture<ShardReply> started = call(at, ShardRequest.newBuilder().setKind(Kind.WAIT));
     waits.put(key, started);
-    var _ = started.thenRun(() -> waits.remove(key));
+    Futures.whenDone(started, (_, _) -> waits.remove(key));
     return started;
   }
 

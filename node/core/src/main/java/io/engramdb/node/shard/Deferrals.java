@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.ClientState;
@@ -95,7 +96,7 @@ public final class Deferrals {
           }
         };
     // In a task of its own, because the work may complete in the middle of another command.
-    var _ = reply.completion().whenComplete((_, _) -> scheduler.execute(wake));
+    Futures.whenDone(reply.completion(), (_, _) -> scheduler.execute(wake));
   }
 
   private boolean executeAgain(

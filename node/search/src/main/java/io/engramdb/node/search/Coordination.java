@@ -1,6 +1,7 @@
 package io.engramdb.node.search;
 
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
@@ -149,20 +150,17 @@ final class Coordination implements AsyncReply {
       fail(error);
       return;
     }
-    var _ =
-        node.host()
-            .shard()
-            .reads()
-            .read(() -> true, REPLAN_MS)
-            .whenComplete(
-                (_, failure) -> {
-                  caughtUp = failure == null;
-                  if (caughtUp) {
-                    node.host().scheduler().execute(() -> guarded(this::plan));
-                  } else {
-                    planLater();
-                  }
-                });
+    Futures.whenDone(
+        node.host().shard().reads().read(() -> true, REPLAN_MS),
+        (_, failure) -> {
+          caughtUp = failure == null;
+          if (caughtUp) {
+            node.host().scheduler().execute(() -> guarded(this::plan));
+          } else {
+            planLater();
+          }
+        },
+        this::fail);
   }
 
   private void planLater() {
@@ -202,15 +200,16 @@ final class Coordination implements AsyncReply {
   }
 
   private <T> void then(CompletableFuture<T> stage, Consumer<T> next) {
-    var _ =
-        stage.whenComplete(
-            (value, thrown) -> {
-              if (thrown == null) {
-                guarded(() -> next.accept(value));
-              } else {
-                fail(Failures.causeOf(thrown));
-              }
-            });
+    Futures.whenDone(
+        stage,
+        (value, thrown) -> {
+          if (thrown == null) {
+            guarded(() -> next.accept(value));
+          } else {
+            fail(Failures.causeOf(thrown));
+          }
+        },
+        this::fail);
   }
 
   private void fail(RuntimeException cause) {
@@ -295,18 +294,17 @@ final class Coordination implements AsyncReply {
     /** The short path of a shard with all slots: no topology, timer or encoding. */
     void runAlone() {
       Operation<P> alone = operation.onOneShard();
-      var _ =
-          Parts.runHere(node, alone, freshness, limits)
-              .whenComplete(
-                  (part, thrown) ->
-                      guarded(
-                          () -> {
-                            if (thrown != null
-                                && !(Failures.causeOf(thrown) instanceof RetryException)) {
-                              throw Failures.causeOf(thrown);
-                            }
-                            ranAlone(alone, part);
-                          }));
+      Futures.whenDone(
+          Parts.runHere(node, alone, freshness, limits),
+          (part, thrown) ->
+              guarded(
+                  () -> {
+                    if (thrown != null && !(Failures.causeOf(thrown) instanceof RetryException)) {
+                      throw Failures.causeOf(thrown);
+                    }
+                    ranAlone(alone, part);
+                  }),
+          Coordination.this::fail);
     }
 
     private void ranAlone(Operation<P> alone, @Nullable Part<P> part) {

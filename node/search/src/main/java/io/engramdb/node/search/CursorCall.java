@@ -1,6 +1,7 @@
 package io.engramdb.node.search;
 
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.ClientState;
@@ -60,7 +61,10 @@ final class CursorCall implements AsyncReply, Ticker.Task {
     CommandError notHere = cursor.request().noSuchIndex();
     if (node.cursors().mayOwn(cursor.id())) {
       try {
-        var _ = new CursorUse(node, cursor, index).start(_ -> {}).whenComplete(this::usedHere);
+        Futures.whenDone(
+            new CursorUse(node, cursor, index).start(_ -> {}),
+            this::usedHere,
+            result::completeExceptionally);
         afterLoss = index == null ? null : () -> node.cursors().closeAfterLoss(cursor, index);
         return;
       } catch (CommandError error) {
@@ -95,7 +99,7 @@ final class CursorCall implements AsyncReply, Ticker.Task {
     call = node.client().call(owner, message.build(), budget);
     afterLoss =
         () -> node.client().send(owner, message.setKind(PartRequest.Kind.DELETE_CURSOR).build());
-    var _ = call.result().whenComplete(this::answered);
+    Futures.whenDone(call.result(), this::answered, result::completeExceptionally);
   }
 
   private void answered(@Nullable EncodedPart part, Throwable failure) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.search;
 
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.search.Parts.Freshness;
 import io.engramdb.node.search.aggregate.RowStream;
@@ -91,15 +92,16 @@ final class CursorFill {
   }
 
   private <T> void then(CompletableFuture<T> stage, Consumer<T> next) {
-    var _ =
-        stage.whenComplete(
-            (value, thrown) -> {
-              if (thrown == null) {
-                guarded(() -> next.accept(value));
-              } else {
-                fail(Failures.causeOf(thrown));
-              }
-            });
+    Futures.whenDone(
+        stage,
+        (value, thrown) -> {
+          if (thrown == null) {
+            guarded(() -> next.accept(value));
+          } else {
+            fail(Failures.causeOf(thrown));
+          }
+        },
+        this::fail);
   }
 
   private void guarded(Runnable step) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.admin;
 
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.base.Futures;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +68,7 @@ public final class ShardInvoker implements AutoCloseable {
   /** Waits until the future has succeeded or failed. */
   void await(CompletableFuture<?> future) {
     Thread caller = Thread.currentThread();
-    var _ = future.whenComplete((_, _) -> LockSupport.unpark(caller));
+    Futures.whenDone(future, (_, _) -> LockSupport.unpark(caller));
     do {
       checkCancelled();
       if (closed) {

@@ -6,6 +6,7 @@ import io.engramdb.node.admin.v1.MemberStatus;
 import io.engramdb.node.admin.v1.PeerMessage;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.BuildInfo;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.net.TlsSettings;
@@ -72,23 +73,23 @@ public final class VoterAdmin implements AdminBackend {
       return;
     }
     hasPassword = request.getOpenPort().getHasPassword();
-    var _ =
-        listener
-            .open()
-            .whenComplete(
-                (address, failure) -> {
-                  if (failure instanceof AdminException refusal) {
-                    peers.fail(from, request, refusal);
-                  } else {
-                    AdminEndpoint.Builder endpoint =
-                        AdminEndpoint.newBuilder()
-                            .setHost(address.host())
-                            .setPort(address.port())
-                            .setTls(address.tls());
-                    peers.reply(
-                        from, request, PeerMessage.Reply.newBuilder().setEndpoint(endpoint));
-                  }
-                });
+    Futures.whenDone(
+        listener.open(),
+        (address, failure) -> {
+          if (failure instanceof AdminException refusal) {
+            peers.fail(from, request, refusal);
+          } else {
+            AdminEndpoint.Builder endpoint =
+                AdminEndpoint.newBuilder()
+                    .setHost(address.host())
+                    .setPort(address.port())
+                    .setTls(address.tls());
+            peers.reply(from, request, PeerMessage.Reply.newBuilder().setEndpoint(endpoint));
+          }
+        },
+        thrown ->
+            peers.fail(
+                from, request, new AdminException(Reason.NO_ADMIN_API, "internal error", thrown)));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.engramdb.node.durability;
 
+import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.ShardMessages;
 import io.engramdb.node.peer.v1.BarrierAnswer;
@@ -36,17 +38,17 @@ final class BarrierResponder {
     BarrierAnswer.Builder answer =
         BarrierAnswer.newBuilder().setId(id).setTimeMs(shard.expireForRead());
     pending++;
-    var _ =
-        shard
-            .reads()
-            .confirm()
-            .thenAccept(
-                confirmed -> {
-                  pending--;
-                  if (confirmed) {
-                    answer.setIndex(durable.appliedIndex());
-                    messages.send(replica, ShardMessages.BARRIER_ANSWER, answer.build());
-                  }
-                });
+    Futures.whenDone(
+        shard.reads().confirm(),
+        (confirmed, failure) -> {
+          pending--;
+          if (failure != null) {
+            throw Failures.causeOf(failure);
+          }
+          if (confirmed) {
+            answer.setIndex(durable.appliedIndex());
+            messages.send(replica, ShardMessages.BARRIER_ANSWER, answer.build());
+          }
+        });
   }
 }

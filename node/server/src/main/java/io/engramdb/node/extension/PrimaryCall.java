@@ -1,6 +1,7 @@
 package io.engramdb.node.extension;
 
 import com.google.protobuf.MessageLite;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.peer.CallType;
 import io.engramdb.node.peer.Peer;
 import io.engramdb.node.peer.PeerCallException;
@@ -64,7 +65,7 @@ public final class PrimaryCall<Q extends MessageLite, R extends MessageLite> {
         node.router().call(node.address(), type, request, timeoutMs).copy();
     // The timer holds this reference instead of the reply, which may be large.
     AtomicReference<@Nullable CompletableFuture<R>> open = new AtomicReference<>(reply);
-    var _ = reply.whenComplete((_, _) -> open.set(null));
+    Futures.whenDone(reply, (_, _) -> open.set(null));
     watch(shard, peers.primaryOf(shard), open);
     return reply;
   }

@@ -1,5 +1,6 @@
 package io.engramdb.node.membership;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.txlog.api.LogMembership;
 import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.api.Member;
@@ -68,9 +69,9 @@ public final class SeatTakeover {
 
   private void replace(Member old, Member successor) {
     if (admitting.add(successor.name())) {
-      var _ =
-          log.replace(old.name(), successor.name())
-              .whenComplete((_, failure) -> finished(old.name(), successor.name(), failure));
+      Futures.whenDone(
+          log.replace(old.name(), successor.name()),
+          (_, failure) -> finished(old.name(), successor.name(), failure));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.engramdb.node.migration;
 
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.extension.PrimaryCall;
@@ -117,10 +118,10 @@ final class Exports {
             .setSlots(waits ? job.shown.slots().toString() : "")
             .setCancel(job.cancelled)
             .build();
-    var _ =
-        targets
-            .call(job.targetShard, request, CALL_TIMEOUT_MS)
-            .whenComplete((reply, failure) -> answered(job, reply, failure));
+    Futures.whenDone(
+        targets.call(job.targetShard, request, CALL_TIMEOUT_MS),
+        (reply, failure) -> answered(job, reply, failure),
+        _ -> conclude(job, "internal error, see the server's log"));
   }
 
   private void answered(Job job, ImportReply reply, @Nullable Throwable failure) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.monitoring;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.checkpoint.DiskSpace;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -43,7 +44,7 @@ public final class DiskWatch implements DiskSpace, AutoCloseable {
   }
 
   private void look() {
-    freeBytes = measureFreeBytes();
+    Futures.guarded(() -> freeBytes = measureFreeBytes()).run();
     long pauseMs = freeBytes - reserveBytes() < SCARCE_BYTES ? SCARCE_INTERVAL_MS : INTERVAL_MS;
     // After close() this throws, and the executor discards the exception.
     var _ = thread.schedule(this::look, pauseMs, TimeUnit.MILLISECONDS);

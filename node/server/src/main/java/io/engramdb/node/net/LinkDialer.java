@@ -1,5 +1,7 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.txlog.wire.OpenFiles;
 import io.netty.bootstrap.Bootstrap;
@@ -60,17 +62,20 @@ public final class LinkDialer {
       connect(link, host, List.of(literal), port);
       return link;
     }
-    resolver
-        .apply(host)
-        .whenCompleteAsync(
-            (addresses, failure) -> {
-              if (failure == null) {
-                connect(link, host, addresses, port);
-              } else {
-                link.failed("cannot resolve " + host);
-              }
-            },
-            loop);
+    CompletableFuture<List<InetAddress>> resolved = resolver.apply(host);
+    Runnable dial =
+        () ->
+            Futures.whenDone(
+                resolved,
+                (addresses, failure) -> {
+                  if (failure == null) {
+                    connect(link, host, addresses, port);
+                  } else {
+                    link.failed("cannot resolve " + host);
+                  }
+                },
+                thrown -> link.failed(Failures.reason(thrown)));
+    resolved.whenCompleteAsync((_, _) -> dial.run(), loop);
     return link;
   }
 

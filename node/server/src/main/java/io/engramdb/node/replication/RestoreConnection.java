@@ -1,6 +1,7 @@
 package io.engramdb.node.replication;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.KeyTransfers.Delivery;
 import io.engramdb.node.command.KeyTransfers.Item;
 import java.io.FilterOutputStream;
@@ -143,16 +144,14 @@ final class RestoreConnection {
   /** Closes the connection after the timeout, unless the caller completes the future first. */
   private CompletableFuture<Boolean> startTimer() {
     CompletableFuture<Boolean> timer = new CompletableFuture<>();
-    var _ =
-        timer
-            .completeOnTimeout(true, timeoutMs, TimeUnit.MILLISECONDS)
-            .thenAccept(
-                expired -> {
-                  if (expired) {
-                    timedOut = true;
-                    close();
-                  }
-                });
+    Futures.whenDone(
+        timer.completeOnTimeout(true, timeoutMs, TimeUnit.MILLISECONDS),
+        (expired, _) -> {
+          if (expired) {
+            timedOut = true;
+            close();
+          }
+        });
     return timer;
   }
 

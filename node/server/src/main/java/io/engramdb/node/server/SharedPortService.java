@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.FeatureGate;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.config.Configuration;
@@ -140,7 +141,7 @@ final class SharedPortService implements AutoCloseable {
     thread = started;
     var _ =
         started.scheduleWithFixedDelay(
-            () -> update(contexts), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+            Futures.guarded(() -> update(contexts)), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   private void check(Kind kind) throws IOException {

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.checkpoint.LogSpaceReport;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.voter.LogVoterServer;
@@ -33,7 +34,9 @@ final class VoterDiskReporter implements AutoCloseable {
   }
 
   void start() {
-    var _ = thread.scheduleWithFixedDelay(this::report, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    var _ =
+        thread.scheduleWithFixedDelay(
+            Futures.guarded(this::report), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Runs a further task that reads the disk, at the same interval. */

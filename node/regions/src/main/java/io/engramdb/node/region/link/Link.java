@@ -2,6 +2,7 @@ package io.engramdb.node.region.link;
 
 import io.engramdb.node.base.Endpoint;
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.changes.LogReader;
 import io.engramdb.node.checkpoint.BackgroundReservation;
 import io.engramdb.node.extension.ServerFeature;
@@ -92,7 +93,7 @@ final class Link {
   }
 
   void start() {
-    var _ = end.whenComplete((_, _) -> thread.interrupt());
+    Futures.whenDone(end, (_, _) -> thread.interrupt());
     thread.start();
   }
 

@@ -1,6 +1,7 @@
 package io.engramdb.node.region.link;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.extension.ServerFeature;
@@ -199,7 +200,7 @@ public final class Links {
   private Link start(LinkPlan plan, PeerStatus status) {
     Link link = new Link(host, plan, resumeMs(plan.origin()), status, counters);
     running.add(link);
-    var _ = link.end().whenComplete((_, _) -> running.remove(link));
+    Futures.whenDone(link.end(), (_, _) -> running.remove(link));
     link.start();
     if (stopped) {
       link.close("the node stops");

@@ -2,6 +2,7 @@ package io.engramdb.node.region.link;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.changes.LogReader;
 import io.engramdb.node.changes.LogReader.Page;
@@ -74,7 +75,7 @@ final class OutgoingStream {
     if (page == null) {
       CompletableFuture<Page> result = new CompletableFuture<>();
       page = result;
-      var _ = result.whenComplete((_, _) -> answer());
+      Futures.whenDone(result, (_, _) -> answer());
       long waitMs = behind ? 0 : PACE_MS - NANOSECONDS.toMillis(requestNs - readNs);
       if (waitMs > 0) {
         scheduler.schedule(() -> read(result), waitMs);
@@ -115,16 +116,17 @@ final class OutgoingStream {
   private <T> void run(
       CompletableFuture<T> work, CompletableFuture<Page> result, Consumer<T> next) {
     step = work;
-    var _ =
-        work.whenComplete(
-            (value, failure) -> {
-              step = null;
-              if (failure == null) {
-                next.accept(value);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+    Futures.whenDone(
+        work,
+        (value, failure) -> {
+          step = null;
+          if (failure == null) {
+            next.accept(value);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        },
+        result::completeExceptionally);
   }
 
   private void answer() {

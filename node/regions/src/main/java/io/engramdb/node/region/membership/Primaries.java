@@ -1,6 +1,7 @@
 package io.engramdb.node.region.membership;
 
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.extension.PrimaryCall;
@@ -92,6 +93,7 @@ final class Primaries {
 
   /** The reply for a failure of one of this class's futures. */
   static CommandError errorOf(Throwable failure) {
+    Futures.haltIfViolation(failure);
     Throwable cause = Failures.unwrap(failure);
     return cause instanceof CommandError error
         ? error

@@ -1,5 +1,6 @@
 package io.engramdb.node.region.membership;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
@@ -64,8 +65,7 @@ final class RegionCopy {
         progress.hasBegun(group)
             ? copy(group, missing)
             : primaries.reports().thenAccept(reports -> begin(group, reports));
-    var _ =
-        step.whenCompleteAsync((_, failure) -> ended(failure), local.host().scheduler()::execute);
+    Futures.whenDone(step, (_, failure) -> local.host().scheduler().execute(() -> ended(failure)));
   }
 
   /** A write may have slipped in after the tool's check. None can after a shard has the group. */

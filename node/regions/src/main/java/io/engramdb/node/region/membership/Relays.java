@@ -1,5 +1,6 @@
 package io.engramdb.node.region.membership;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * While a region is being removed, a primary keeps fetching its operations from the logs of the
@@ -76,22 +78,20 @@ final class Relays {
     if (!running.add(route)) {
       return;
     }
-    var _ =
-        links
-            .relay(route.origin().id(), route.via().id())
-            .whenCompleteAsync(
-                (_, failure) -> {
-                  running.remove(route);
-                  if (failure == null) {
-                    failures.remove(route);
-                  } else {
-                    failures.put(
-                        route,
-                        "cannot fetch the writes of %s from %s: %s"
-                            .formatted(
-                                route.origin().name(), route.via().name(), failure.getMessage()));
-                  }
-                },
-                local.host().scheduler()::execute);
+    Futures.whenDone(
+        links.relay(route.origin().id(), route.via().id()),
+        (_, failure) -> local.host().scheduler().execute(() -> ended(route, failure)));
+  }
+
+  private void ended(Route route, @Nullable Throwable failure) {
+    running.remove(route);
+    if (failure == null) {
+      failures.remove(route);
+    } else {
+      failures.put(
+          route,
+          "cannot fetch the writes of %s from %s: %s"
+              .formatted(route.origin().name(), route.via().name(), failure.getMessage()));
+    }
   }
 }

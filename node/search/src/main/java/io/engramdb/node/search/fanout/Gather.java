@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.extension.Route;
@@ -267,7 +268,7 @@ public final class Gather<P> implements Ticker.Task {
       running = true;
       attemptNs = nowNs;
       int attempt = ++attempts;
-      var _ = answer.whenComplete((done, failure) -> ended(attempt, done, failure));
+      Futures.whenDone(answer, (done, failure) -> ended(attempt, done, failure), Gather.this::fail);
     }
 
     private void ended(int attempt, @Nullable Part<P> answer, Throwable failure) {

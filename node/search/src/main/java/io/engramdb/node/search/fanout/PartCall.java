@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.peer.Peer;
 import io.engramdb.node.peer.PeerCallException;
@@ -124,23 +125,24 @@ public final class PartCall {
 
   private void await(CompletableFuture<PartReply> call, Consumer<PartReply> onData) {
     long requestNs = sentNs;
-    var _ =
-        call.whenComplete(
-            (reply, failure) -> {
-              try {
-                if (result.isDone()) {
-                  return;
-                }
-                if (reply == null) {
-                  callFailed(Failures.causeOf(failure));
-                } else {
-                  confirmedNs += Math.max(0, requestNs - confirmedNs);
-                  replied(reply, onData);
-                }
-              } catch (RuntimeException e) {
-                fail(e);
-              }
-            });
+    Futures.whenDone(
+        call,
+        (reply, failure) -> {
+          try {
+            if (result.isDone()) {
+              return;
+            }
+            if (reply == null) {
+              callFailed(Failures.causeOf(failure));
+            } else {
+              confirmedNs += Math.max(0, requestNs - confirmedNs);
+              replied(reply, onData);
+            }
+          } catch (RuntimeException e) {
+            fail(e);
+          }
+        },
+        this::fail);
   }
 
   private void callFailed(RuntimeException failure) {

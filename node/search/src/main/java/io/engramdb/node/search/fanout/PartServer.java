@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.base.Failures;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.peer.MessageRouter;
 import io.engramdb.node.peer.PeerRequest;
@@ -144,7 +145,8 @@ public final class PartServer {
     void start(PartRequest request) {
       try {
         budget.reserve(EXECUTION_BYTES + 2L * request.getSerializedSize());
-        var _ = handler.run(request, budget).whenComplete(this::finish);
+        Futures.whenDone(
+            handler.run(request, budget), this::finish, thrown -> finish(null, thrown));
       } catch (RuntimeException e) {
         finish(null, e);
       }

@@ -2,6 +2,7 @@ package io.engramdb.node.search.live;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -89,17 +90,16 @@ final class DocumentDeleter {
             context.memory().availableBytes() / LISTED_KEY_BYTES,
             MIN_ROUND_KEYS,
             Integer.MAX_VALUE);
-    var _ =
-        indexes
-            .read(definition, budget, FieldUse.NONE, listing(limit, budget))
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure != null) {
-                    end(budget, failure);
-                  } else {
-                    deleteSlice(answer.part(), 0, answer.part().size() == limit, budget);
-                  }
-                });
+    Futures.whenDone(
+        indexes.read(definition, budget, FieldUse.NONE, listing(limit, budget)),
+        (answer, failure) -> {
+          if (failure != null) {
+            end(budget, failure);
+          } else {
+            deleteSlice(answer.part(), 0, answer.part().size() == limit, budget);
+          }
+        },
+        thrown -> end(budget, thrown));
   }
 
   private void end(QueryBudget budget, Throwable failure) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.live;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.ExpiryMode;
@@ -149,7 +150,13 @@ final class InlineQuery {
       // The build has failed, or the time is up.
       index.check(feed);
     }
-    var _ = granted.thenRun(feed.shared::release);
+    Futures.whenDone(
+        granted,
+        (_, refusal) -> {
+          if (refusal == null) {
+            feed.shared.release();
+          }
+        });
     throw Objects.requireNonNullElse(index.failure(), SearchErrors.TIMEOUT);
   }
 }

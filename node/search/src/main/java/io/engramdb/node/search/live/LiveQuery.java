@@ -1,6 +1,7 @@
 package io.engramdb.node.search.live;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.ColdReadException;
@@ -157,19 +158,18 @@ abstract class LiveQuery<S, T> {
     SharedIndex.Access access = prepare(feed);
     retaining = feed;
     feed.recent.retain(this, feed.newest().number());
-    var _ =
-        feed.shared
-            .acquire(feed.newest().number(), access)
-            .whenComplete(
-                (version, buildEnded) -> {
-                  if (buildEnded != null) {
-                    context.scheduler().execute(this::start);
-                  } else {
-                    onPool(
-                        () -> selectAndUnlock(feed.shared, visible),
-                        selection -> validate(attempt, version, selection));
-                  }
-                });
+    Futures.whenDone(
+        feed.shared.acquire(feed.newest().number(), access),
+        (version, buildEnded) -> {
+          if (buildEnded != null) {
+            context.scheduler().execute(this::start);
+          } else {
+            onPool(
+                () -> selectAndUnlock(feed.shared, visible),
+                selection -> validate(attempt, version, selection));
+          }
+        },
+        thrown -> context.scheduler().execute(() -> fail(thrown)));
   }
 
   /** The mask for a selection, or null if none is needed until the slots change. */
@@ -268,6 +268,7 @@ abstract class LiveQuery<S, T> {
       case IndexUnavailableException unavailable -> unavailable;
       case ColdReadException _ -> CommandError.FLASH_READ_FAILED;
       default -> {
+        Futures.haltIfViolation(cause);
         LOG.error("A search has failed", cause);
         yield CommandError.err("internal error, see the server's log");
       }

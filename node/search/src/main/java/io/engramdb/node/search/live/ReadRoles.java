@@ -1,5 +1,6 @@
 package io.engramdb.node.search.live;
 
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.shard.RecordPosition;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
@@ -61,14 +62,20 @@ final class ReadRoles {
         role == REPLICA
             ? CompletableFuture.completedFuture(true)
             : shard.reads().confirm(new RecordPosition(role, sequence));
-    var _ =
-        confirmed.thenApply(
-            yes ->
-                (yes && role == role())
-                    ? result.complete(value)
-                    : result.completeExceptionally(unavailable()));
+    Futures.whenDone(
+        confirmed,
+        (yes, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else if (yes && role == role()) {
+            result.complete(value);
+          } else {
+            result.completeExceptionally(unavailable());
+          }
+        },
+        result::completeExceptionally);
     if (!confirmed.isDone()) {
-      var _ = result.whenComplete((_, _) -> confirmed.cancel(false));
+      Futures.whenDone(result, (_, _) -> confirmed.cancel(false));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.live;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.Futures;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.checkpoint.DiskSpace;
 import io.engramdb.node.command.CommandError;
@@ -244,7 +245,7 @@ public final class ShardIndexes implements IndexRebuilds.Source {
     }
     LiveQuery<?, T> query = factory.apply(index);
     queries.add(query);
-    var _ = query.result.whenComplete((_, _) -> queries.remove(query));
+    Futures.whenDone(query.result, (_, _) -> queries.remove(query));
     query.start();
     return query.result;
   }
