@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List<Node>> nodes) {
   Defaults forNewCluster() {
-    // Another image may refuse the directive atomic-multi-key.
+    // Another image may refuse the directives atomic-multi-key and atomic-multi-key-strict.
     boolean hasOwnImage = spec.image().isEmpty() || spec.image().equals(settings.image());
     boolean sharesRestore = spec.restore() != null && spec.shards() > 1;
     return new Defaults(
@@ -27,6 +27,7 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         settings.platformUserIds(),
         true,
         true,
+        hasOwnImage,
         hasOwnImage,
         sharesRestore ? System.currentTimeMillis() : 0);
   }
@@ -45,6 +46,7 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         kept.keepsClientAddresses() || !spec.network().equals(before.spec().network()),
         kept.largeHeap() || !spec.size().memory().equals(before.spec().size().memory()),
         kept.atomicMultiKey(),
+        kept.strictMultiKey(),
         0);
   }
 

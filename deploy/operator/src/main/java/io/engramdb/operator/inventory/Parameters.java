@@ -42,6 +42,9 @@ public record Parameters(
     if (chosen.atomicMultiKey()) {
       result.defaults.put("atomic-multi-key", "yes");
     }
+    if (chosen.strictMultiKey()) {
+      result.defaults.put("atomic-multi-key-strict", "yes");
+    }
     new TreeMap<>(spec.parameters())
         .forEach(
             (key, value) -> {

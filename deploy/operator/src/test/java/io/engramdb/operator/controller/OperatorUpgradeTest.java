@@ -38,7 +38,7 @@ class OperatorUpgradeTest {
   @Test
   void newClusterSelectsTheImagesCpuUnlessItsSpecChoosesAnother() {
     assertEquals(
-        new Defaults("amd64", true, true, true, true, 0),
+        new Defaults("amd64", true, true, true, true, true, 0),
         choice("", "amd64", "arm64").forNewCluster());
     assertEquals("amd64", choice("").forNewCluster().architecture());
     assertEquals("", choice("", "arm64").forNewCluster().architecture());
@@ -53,6 +53,10 @@ class OperatorUpgradeTest {
     Desired created = new Desired(earlier.spec(), "engram:2", List.of(), chosen);
     assertEquals("yes", created.parameters().value("atomic-multi-key"));
     assertEquals("no", earlier.parameters().value("atomic-multi-key"));
+    assertEquals("yes", created.parameters().value("atomic-multi-key-strict"));
+    assertEquals("no", earlier.parameters().value("atomic-multi-key-strict"));
+    assertTrue(choice("").forRunningCluster(created, "engram:3", Set.of()).strictMultiKey());
+    assertFalse(choice("").forRunningCluster(earlier, "engram:3", Set.of()).strictMultiKey());
     assertTrue(choice("").forRunningCluster(created, "engram:3", Set.of()).atomicMultiKey());
     assertFalse(choice("image: 'engram:1'").forNewCluster().atomicMultiKey());
     assertTrue(choice("restore: {from: ['s3://backups/shop']}").forNewCluster().atomicMultiKey());
@@ -82,10 +86,10 @@ class OperatorUpgradeTest {
     DefaultsChoice mixed = choice("", "amd64", "arm64");
     assertEquals(Defaults.ORIGINAL, mixed.forRunningCluster(earlier, "engram:1", Set.of("amd64")));
     assertEquals(
-        new Defaults("amd64", false, false, false, false, 0),
+        new Defaults("amd64", false, false, false, false, false, 0),
         mixed.forRunningCluster(earlier, "engram:2", Set.of("amd64")));
     assertEquals(
-        new Defaults("", false, true, false, false, 0),
+        new Defaults("", false, true, false, false, false, 0),
         choice("network: {endpointServiceType: NodePort}")
             .forRunningCluster(earlier, "engram:1", Set.of("amd64")));
   }

@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InventoryTest {
   @Test
   void anEarlierOperatorFindsNoUnknownFields() {
     Inventory inventory =
-        SampleClusters.planned("", new Defaults("arm64", true, true, true, false, 0));
+        SampleClusters.planned("", new Defaults("arm64", true, true, true, false, false, 0));
     assertEquals(inventory, Inventory.decode(inventory.encode()));
     assertEquals(-1, inventory.encode().toString().indexOf("atomicMultiKey"));
     String text = inventory.encode().getOrDefault(Inventory.KEY, "");
@@ -55,16 +57,17 @@ class InventoryTest {
     }
   }
 
-  @Test
-  void readsTheDefaultsOfRelease04() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"defaults-0.4.json, false", "defaults-strict.json, true"})
+  void readsStoredDefaults(String file, boolean strict) throws IOException {
     Map<String, String> entries =
         Map.of(
             Inventory.KEY,
             Files.readString(Path.of("src/test/resources/inventory-1.json")),
             "defaults.json",
-            Files.readString(Path.of("src/test/resources/defaults-0.4.json")));
+            Files.readString(Path.of("src/test/resources", file)));
     assertEquals(
-        new Defaults("amd64", false, true, true, true, 1795338900123L),
+        new Defaults("amd64", false, true, true, true, strict, 1795338900123L),
         Inventory.decode(entries).desired().defaults());
   }
 

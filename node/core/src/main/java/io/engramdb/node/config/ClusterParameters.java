@@ -19,6 +19,7 @@ public final class ClusterParameters {
           "async-max-lag-ms",
           "async-users",
           "atomic-multi-key",
+          "atomic-multi-key-strict",
           "bf-error-rate",
           "bf-expansion-factor",
           "bf-initial-size",

@@ -27,6 +27,7 @@ final class EngramParameters {
     t.integer("endpoint-port", 0, 0, 65_535).atStart();
     t.integer("endpoint-timeout-ms", 10_000, 100, 3_600_000).tunable();
     t.bool("atomic-multi-key", false).since(FeatureVersion.CLOCK_STEPS).tunable();
+    t.bool("atomic-multi-key-strict", false).since(FeatureVersion.EXTENDED_TRANSACTIONS).tunable();
     t.row("changes-retention", new DurationType(35), "0").tunable();
     t.oneOf("server-identity", "redis-7.2", "redis-7.2", "redis-8.8", "valkey-9.1")
         .since(FeatureVersion.CLOCK_STEPS);

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Routing.Policy;
@@ -94,6 +95,8 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   }
 
   void send(Request request) {
+    Invariant.check(!refused && end == null, "a request overtakes refused or lost ones");
+    request.checkSendable();
     Operation operation = request.operation;
     if (pending.isEmpty()) {
       lastActiveMs = endpoint.nowMs();
@@ -144,11 +147,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   }
 
   private void sendIgnoringReply(Args args) {
-    Operation done = Operation.output();
-    done.silent = true;
-    done.complete = true;
-    done.delivered = true;
-    pending.add(new Request(done, Request.NOWHERE));
+    pending.add(new Request(Operation.ignored(), Request.NOWHERE));
     link.send(args);
   }
 
@@ -190,8 +189,12 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   @Override
   public void received(byte[] bytes, int offset, int length) {
     lastActiveMs = endpoint.nowMs();
-    int passed = equals(dispatcher.localBackend) ? passLocalReplies(bytes, offset, length) : 0;
-    reader.read(bytes, offset + passed, length - passed);
+    try {
+      int passed = equals(dispatcher.localBackend) ? passLocalReplies(bytes, offset, length) : 0;
+      reader.read(bytes, offset + passed, length - passed);
+    } catch (RuntimeException e) {
+      dispatcher.client.failed(e);
+    }
   }
 
   /** Gives the client the whole replies to its {@link LocalReads}; returns the bytes consumed. */
@@ -233,7 +236,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     request.failed = false;
     follow(request.operation);
     if (request.operation.merges()) {
-      request.reply = request.operation.overflowed ? null : new CollectedReply(bytes);
+      request.reply = request.operation.isOverflowed() ? null : new CollectedReply(bytes);
     }
   }
 

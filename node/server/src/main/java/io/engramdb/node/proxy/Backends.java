@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.session.Connection;
@@ -210,6 +211,7 @@ final class Backends {
   }
 
   void remove(Backend backend) {
+    Invariant.check(!backend.repliedEarly, "a client outlives its unconfirmed replies");
     all.remove(backend);
     backend.link.close();
     if (backend.attached) {

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
@@ -140,6 +141,7 @@ final class Dispatcher {
 
   /** Takes the newest operation. Only while nothing is unsent. */
   void start(Operation operation) {
+    Invariant.check(!hasUnsent, "a request overtakes one that waits");
     if (!send(operation)) {
       hasUnsent = true;
     }
@@ -170,7 +172,7 @@ final class Dispatcher {
     hasUnsent = false;
     for (Operation next = order.head();
         next != null && !client.isClosed();
-        next = next.delivered ? order.head() : next.next) {
+        next = next.isDelivered() ? order.head() : next.next) {
       if (!send(next)) {
         hasUnsent = true;
         return;
@@ -184,7 +186,7 @@ final class Dispatcher {
   }
 
   private boolean send(Operation operation) {
-    if (operation.complete) {
+    if (operation.isComplete()) {
       return true;
     }
     if (!routes.equals(endpoint.routes())) {
@@ -212,6 +214,9 @@ final class Dispatcher {
   }
 
   private boolean send(Request request) {
+    if (endpoint.nowMs() < request.notBeforeMs) {
+      return false;
+    }
     Route route = request.route(routes);
     Backend backend = route == null ? null : backends.to(route);
     if (backend == null || !backend.isReady()) {
@@ -272,22 +277,18 @@ final class Dispatcher {
     boolean unknownOutcome =
         backend.end == Backend.End.LOST
             && backend.pending.stream()
-                .anyMatch(
-                    request ->
-                        !request.operation.repeatable
-                            && !request.operation.complete
-                            && !request.optional);
+                .anyMatch(request -> !request.isRepeatable() && !request.operation.isComplete());
     boolean abandoned = backend.halfClosed && !backend.pending.isEmpty();
     if (killed
         || unknownOutcome
         || backend.repliedEarly
         || abandoned
         || mirror.replicates
-        || (partial != null && partial.streaming)) {
+        || (partial != null && partial.isPartlyDelivered())) {
       client.abort();
       return;
     }
-    if (partial != null && !partial.complete) {
+    if (partial != null && !partial.isComplete()) {
       order.discard(partial);
       if (partial.parts.isEmpty()) {
         order.complete(partial);
@@ -302,14 +303,20 @@ final class Dispatcher {
 
   private List<Request> takeBack(Backend backend) {
     List<Request> requests =
-        backend.pending.stream().filter(request -> !request.operation.complete).toList();
+        backend.pending.stream().filter(request -> !request.operation.isComplete()).toList();
     backend.pending.clear();
-    requests.forEach(this::landed);
+    for (Request request : requests) {
+      Invariant.check(
+          backend.end != Backend.End.LOST || request.isRepeatable(),
+          "a write that may have run is repeated");
+      landed(request);
+    }
     hasUnsent |= !requests.isEmpty();
     return requests;
   }
 
   private void landed(Request request) {
+    Invariant.check(request.backend != null && inFlight > 0, "a request was not in flight");
     request.backend = null;
     inFlight--;
     orderedInFlight -= request.operation.ordered ? 1 : 0;
@@ -318,7 +325,7 @@ final class Dispatcher {
   /** A primary has answered. */
   void replied(Request request, Route route) {
     Operation operation = request.operation;
-    if (operation.complete) {
+    if (operation.isComplete()) {
       return;
     }
     landed(request);
@@ -339,7 +346,7 @@ final class Dispatcher {
   /** Frees the replies that a read has collected. It fails once its other parts are answered. */
   void overflow(Operation operation) {
     CollectedReply error = CollectedReply.of(EncodedReply.error(CommandError.DOES_NOT_FIT));
-    operation.overflowed = true;
+    operation.enter(OperationState.OVERFLOWED);
     for (Request part : operation.parts) {
       part.reply = part.answered ? error : null;
       part.failed = part.answered;
@@ -363,6 +370,7 @@ final class Dispatcher {
   }
 
   private void answered(Request request) {
+    Invariant.check(!request.answered, "a request is answered twice");
     request.answered = true;
     request.operation.unanswered--;
     planner.answered(request);

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -14,9 +15,13 @@ import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.RequestHandler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One connection to the endpoint: admits its requests, applies backpressure, and ends it. */
 final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
+  private static final Logger LOG = LoggerFactory.getLogger(EndpointClient.class);
+
   /** Output that may wait for the socket, or for an earlier reply, before links are paused. */
   private static final int OUTPUT_BYTES = 128 << 10;
 
@@ -33,7 +38,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   private final Connection connection;
   private final ClientMirror mirror;
   private final Planner planner;
-  private final ReplyOrder order;
+  final ReplyOrder order;
   private final Dispatcher dispatcher;
   private final EndpointMemory.Share memory;
   private final MemoryQueues queues;
@@ -97,7 +102,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   private boolean accepts() {
-    return (barrier == null || barrier.complete)
+    return (barrier == null || barrier.isComplete())
         && !dispatcher.hasUnsent()
         && !slowReader
         && !spanWait.isWaiting()
@@ -106,6 +111,15 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   @Override
   public boolean submit(Args args) {
+    try {
+      return take(args);
+    } catch (RuntimeException e) {
+      failed(e);
+      return true;
+    }
+  }
+
+  private boolean take(Args args) {
     if (finishing) {
       return true;
     }
@@ -135,7 +149,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     operation.silent = mirror.state.silencesReply();
     start(operation);
     // The decoder applies stricter limits before a login, so it must not read past one.
-    alreadyTaken = !mirror.state.authenticated && !operation.complete;
+    alreadyTaken = !mirror.state.authenticated && !operation.isComplete();
     if (alreadyTaken) {
       barrier = operation;
       held = true;
@@ -170,6 +184,10 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     if (!planner.inTransaction()) {
       queues.endTransaction(this);
     }
+    Invariant.check(barrier == null || barrier.isComplete(), "a request passes a barrier");
+    Invariant.check(
+        operation.barrier || !(operation.plan instanceof ConnectionPlan),
+        "a change of the connection is no barrier");
     barrier = operation.barrier ? operation : null;
     order.add(operation);
     dispatcher.start(operation);
@@ -278,7 +296,11 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   void outputArrived(boolean insideShard) {
     if (insideShard) {
-      order.flush();
+      try {
+        order.flush();
+      } catch (RuntimeException e) {
+        failed(e);
+      }
       advanceSoon();
     } else {
       advance();
@@ -315,6 +337,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
         advanceAgain = false;
         step();
       }
+    } catch (RuntimeException e) {
+      failed(e);
     } finally {
       advancing = false;
     }
@@ -410,9 +434,13 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
       account();
       return;
     }
-    dispatcher.trackLocalReads();
-    dispatcher.localReads.release();
-    dispatcher.backends.tick();
+    try {
+      dispatcher.trackLocalReads();
+      dispatcher.localReads.release();
+      dispatcher.backends.tick();
+    } catch (RuntimeException e) {
+      failed(e);
+    }
     advance();
   }
 
@@ -456,6 +484,23 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     } else {
       finish();
     }
+  }
+
+  /** Ends this client only. Its requests may have run, so none is repeated or gets an error. */
+  void failed(RuntimeException cause) {
+    LOG.error("Closing an endpoint client after an unexpected failure", cause);
+    closed = true;
+    finishing = true;
+    dispatcher.backends.all.forEach(backend -> backend.end(Backend.End.LOST));
+    release();
+    // The local session may be in the middle of writing its output.
+    endpoint
+        .scheduler()
+        .execute(
+            () -> {
+              dispatcher.backends.close();
+              disconnect();
+            });
   }
 
   private void finish() {
@@ -516,7 +561,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   @Override
   public boolean blocked() {
-    return barrier != null && barrier.blocking && !barrier.complete;
+    return barrier != null && barrier.blocking && !barrier.isComplete();
   }
 
   @Override

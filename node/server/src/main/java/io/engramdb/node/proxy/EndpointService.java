@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -68,6 +67,7 @@ public final class EndpointService implements SessionFactory {
    *
    * @param broadcast sends a peer message to all other data nodes
    * @param configuresAllShards whether a CONFIG SET must run on every primary
+   * @param flags returns the current value of a boolean directive
    */
   public EndpointService(
       RelayHost host,
@@ -76,9 +76,9 @@ public final class EndpointService implements SessionFactory {
       Predicate<Args> configuresAllShards,
       boolean clusterMode,
       LongSupplier timeoutMs,
-      BooleanSupplier atomicMultiKey) {
+      Predicate<String> flags) {
     parts = host.parts;
-    spans = new SpanSupport(this, parts.shard(), atomicMultiKey);
+    spans = new SpanSupport(this, parts.shard(), flags);
     this.clusterMode = clusterMode;
     this.timeoutMs = timeoutMs;
     this.configuresAllShards = configuresAllShards;

@@ -77,12 +77,10 @@ final class Operation {
   /** The heap of the parts' replies. */
   long collectedBytes;
 
-  /** The parts' replies did not fit and are discarded. */
-  boolean overflowed;
+  /** A push has the {@link #sequence} of the operation that it follows. */
+  boolean push;
 
-  boolean streaming;
-  boolean complete;
-  boolean delivered;
+  private OperationState state = OperationState.PENDING;
 
   Operation(@Nullable CommandSpec spec, Policy policy, Args args) {
     this.spec = spec;
@@ -98,6 +96,37 @@ final class Operation {
   /** Creates an operation that only has output. */
   static Operation output() {
     return new Operation(null, Policy.ANYWHERE, NO_ARGS);
+  }
+
+  /** Creates the operation of a request whose reply the client does not get. */
+  static Operation ignored() {
+    Operation operation = output();
+    operation.silent = true;
+    operation.state = OperationState.DELIVERED;
+    return operation;
+  }
+
+  void enter(OperationState next) {
+    state.checkTransitionTo(next);
+    state = next;
+  }
+
+  boolean isOverflowed() {
+    return state == OperationState.OVERFLOWED;
+  }
+
+  /** Whether the client is in the middle of this output, so that no other may precede it. */
+  boolean isPartlyDelivered() {
+    return state == OperationState.STREAMING || state == OperationState.DELIVERING;
+  }
+
+  /** Whether all output has arrived. */
+  boolean isComplete() {
+    return state == OperationState.COMPLETE || state == OperationState.DELIVERING || isDelivered();
+  }
+
+  boolean isDelivered() {
+    return state == OperationState.DELIVERED;
   }
 
   void sendTo(int target) {
@@ -117,7 +146,7 @@ final class Operation {
 
   /** Whether this is an unanswered read whose parts' replies may be as large as the data. */
   boolean collectsData() {
-    return !complete
+    return !isComplete()
         && repeatable
         && merges()
         && (policy == Policy.MULTI_KEY || policy == Policy.ALL_SLOTS || policy == Policy.SCAN);

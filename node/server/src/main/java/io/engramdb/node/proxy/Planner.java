@@ -157,8 +157,9 @@ final class Planner {
     } else if (!endpoint.spans.keepsMultiKeyWhole()) {
       operation.plan = bySlot(spec);
       operation.costBytes += splitBytes(operation);
-    } else if (endpoint.spans.mayCrossShards()) {
-      operation.plan = new AtomicPlan(Request.firstSlotOf(spec, operation.args), bySlot(spec));
+    } else if (endpoint.spans.mayCrossShards() || !endpoint.routes().unsharded) {
+      operation.plan =
+          new AtomicPlan(endpoint, Request.firstSlotOf(spec, operation.args), bySlot(spec));
       operation.spans = true;
       operation.barrier = true;
       operation.costBytes += splitBytes(operation);

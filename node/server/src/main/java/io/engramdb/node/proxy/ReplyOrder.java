@@ -1,5 +1,6 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.session.Connection;
@@ -29,6 +30,8 @@ final class ReplyOrder {
   private @Nullable Operation head;
   private @Nullable Operation tail;
   private long sequence;
+  private long deliveredSequence;
+  private boolean released;
   private long requestBytes;
   private long bufferedBytes;
 
@@ -58,10 +61,11 @@ final class ReplyOrder {
   /** Adds a push at the earliest place after an operation. */
   Operation addPush(@Nullable Operation after) {
     Operation previous = after;
-    if (previous == null || previous.delivered) {
-      previous = head != null && head.streaming ? head : null;
+    if (previous == null || previous.isDelivered()) {
+      previous = head != null && head.isPartlyDelivered() ? head : null;
     }
     Operation push = Operation.output();
+    push.push = true;
     push.sequence = previous == null ? 0 : previous.sequence;
     insert(push, previous);
     return push;
@@ -94,7 +98,7 @@ final class ReplyOrder {
     }
     if (operation.equals(head) && (length == totalBytes || totalBytes > STREAMING_BYTES)) {
       passBuffered(operation);
-      operation.streaming = true;
+      operation.enter(OperationState.STREAMING);
       out.append(bytes, offset, length);
       return;
     }
@@ -111,6 +115,7 @@ final class ReplyOrder {
 
   /** Takes a whole reply that has no operation. Only while no operation is outstanding. */
   void pass(byte[] bytes, int offset, int length) {
+    Invariant.check(head == null, "a local read overtakes an operation");
     out.append(bytes, offset, length);
   }
 
@@ -131,7 +136,8 @@ final class ReplyOrder {
 
   /** The operation has written all of its output. */
   void complete(Operation operation) {
-    operation.complete = true;
+    operation.enter(
+        operation.isPartlyDelivered() ? OperationState.DELIVERING : OperationState.COMPLETE);
     operation.dropArgs();
     operation.parts = List.of();
     operation.transaction = null;
@@ -140,17 +146,29 @@ final class ReplyOrder {
 
   /** Passes on the complete operations at the head. */
   void deliver() {
-    while (head != null && head.complete && passMerged(head)) {
+    while (!released && head != null && head.isComplete() && passMerged(head)) {
       Operation first = head;
+      checkOrder(first);
       passBuffered(first);
       collected(first, -first.collectedBytes);
       requestBytes -= first.costBytes;
       head = first.next;
       first.next = null;
-      first.delivered = true;
+      first.enter(OperationState.DELIVERED);
     }
     if (head == null) {
       tail = null;
+    }
+  }
+
+  private void checkOrder(Operation next) {
+    if (next.push) {
+      Invariant.check(
+          next.sequence <= deliveredSequence, "a push overtakes reply %d", next.sequence);
+    } else {
+      deliveredSequence++;
+      Invariant.check(
+          next.sequence == deliveredSequence, "reply %d is out of order", next.sequence);
     }
   }
 
@@ -162,7 +180,7 @@ final class ReplyOrder {
     }
     // A whole copy is preferred, because clients with equal replies share its pages.
     boolean whole = operation.collectedBytes <= AHEAD_BYTES || fits.test(operation.collectedBytes);
-    operation.streaming = true;
+    operation.enter(OperationState.DELIVERING);
     while (pieces.hasNext()) {
       if (!whole && isAheadOfSocket()) {
         return false;
@@ -180,7 +198,7 @@ final class ReplyOrder {
 
   /** Whether {@link #deliver} can continue without waiting for the socket. */
   boolean isDeliverable() {
-    return head != null && head.complete && !isAheadOfSocket();
+    return head != null && head.isComplete() && !isAheadOfSocket();
   }
 
   void flush() {
@@ -191,6 +209,7 @@ final class ReplyOrder {
   }
 
   void release() {
+    released = true;
     out.release();
     head = null;
     tail = null;

@@ -3,10 +3,12 @@ package io.engramdb.node.proxy;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.Routing.Policy;
 import org.jspecify.annotations.Nullable;
 
 /** The part of an {@link Operation} that one shard executes. */
@@ -48,6 +50,9 @@ final class Request {
   /** The reply, if the operation merges replies. */
   @Nullable CollectedReply reply;
 
+  /** Endpoint time before which the request is not sent. */
+  long notBeforeMs;
+
   boolean answered;
   boolean failed;
 
@@ -69,6 +74,24 @@ final class Request {
 
   boolean isUnsent() {
     return backend == null && !answered;
+  }
+
+  /** Whether the request may be sent again although it may have run. */
+  boolean isRepeatable() {
+    return operation.repeatable || optional;
+  }
+
+  void checkSendable() {
+    Invariant.check(isUnsent() && !operation.isComplete(), "a request is sent twice");
+    Policy policy = operation.policy;
+    boolean coversShard =
+        operation.plan != null && (policy == Policy.ALL_SLOTS || policy == Policy.SCAN);
+    Invariant.check(exact || !coversShard, "a request covers a shard without its fingerprint");
+    boolean indivisible =
+        operation.transaction != null
+            ? policy != Policy.WATCH
+            : operation.spec != null && operation.spec.runsScript();
+    Invariant.check(!indivisible || operation.unanswered == 1, "a transaction or script is split");
   }
 
   @Nullable Route route(Routes routes) {

@@ -4,7 +4,7 @@ import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -16,14 +16,17 @@ final class SpanSupport {
   /** How long a starting node may need to discover the other shards. */
   private static final long DISCOVERY_MS = 3000;
 
+  private static final String ATOMIC = "atomic-multi-key";
+  private static final String STRICT = "atomic-multi-key-strict";
+
   private final EndpointService endpoint;
   private final Shard shard;
-  private final BooleanSupplier atomicMultiKey;
+  private final Predicate<String> flags;
 
-  SpanSupport(EndpointService endpoint, Shard shard, BooleanSupplier atomicMultiKey) {
+  SpanSupport(EndpointService endpoint, Shard shard, Predicate<String> flags) {
     this.endpoint = endpoint;
     this.shard = shard;
-    this.atomicMultiKey = atomicMultiKey;
+    this.flags = flags;
   }
 
   /** Whether requests may span shards. Only then do all primaries know the controls for that. */
@@ -49,7 +52,12 @@ final class SpanSupport {
 
   /** Whether MGET, MSET and their kin go to one primary whole instead of being split. */
   boolean keepsMultiKeyWhole() {
-    return isOutdated() || (atomicMultiKey.getAsBoolean() && isAvailable());
+    return isOutdated() || (flags.test(ATOMIC) && isAvailable()) || forbidsSplitting();
+  }
+
+  /** Whether such a command fails if it cannot be atomic. A region can only split it. */
+  boolean forbidsSplitting() {
+    return flags.test(ATOMIC) && flags.test(STRICT) && !shard.recordsOperations();
   }
 
   private boolean isOutdated() {

@@ -70,7 +70,7 @@ final class EndpointAssembly {
                     new SharedParameters(configuration)::includes,
                     context.clusterEnabled(),
                     () -> configuration.number("endpoint-timeout-ms"),
-                    () -> configuration.flag("atomic-multi-key")),
+                    configuration::flag),
             loop)
         .join();
   }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests of many clients that together need several times the budget of two small shards. */
 @NullMarked
@@ -39,14 +40,26 @@ class EndpointMemoryTest {
 
   private final RespSocket client = cluster.endpoint(0);
 
-  EndpointMemoryTest() throws IOException {
+  EndpointMemoryTest() throws Exception {
     check(client, "FLUSHALL", "+OK|");
+    setAtomic(false);
+  }
+
+  /** Switches between the settings of a new cluster and those of one that splits by slot. */
+  private void setAtomic(boolean atomic) throws Exception {
+    String value = atomic ? "yes" : "no";
+    check(
+        client,
+        "CONFIG SET atomic-multi-key " + value + " atomic-multi-key-strict " + value,
+        "+OK|");
+    cluster.await(1, "CONFIG GET atomic-multi-key-strict", value);
   }
 
   @BeforeAll
   static void start(@TempDir Path root) throws Exception {
     cluster = new TestCluster(root, 2, 40 << 20);
     cluster.startShards("0-8191", "8192-16383");
+    cluster.awaitLatestVersion();
   }
 
   @AfterEach
@@ -175,16 +188,20 @@ class EndpointMemoryTest {
     }
   }
 
-  @Test
-  void wideRequestsTakeTurns() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void wideRequestsTakeTurns(boolean atomic) throws Exception {
+    setAtomic(atomic);
     List<String> keys = keys(5000);
     askTogether(
         mset(keys, 8) + request("MGET", keys) + request("EXISTS", keys),
         List.of("+OK|", array(replies(keys, 8)), ":5000|"));
   }
 
-  @Test
-  void wideReadsStayCompleteWhileSlotsMove() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void wideReadsStayCompleteWhileSlotsMove(boolean atomic) throws Exception {
+    setAtomic(atomic);
     List<String> keys = keys(3000);
     client.send(mset(keys, 30));
     assertEquals("+OK|", client.reply());
@@ -198,9 +215,12 @@ class EndpointMemoryTest {
     moves.get();
   }
 
-  @Test
-  void largeRepliesTakeTurns() throws Exception {
-    List<String> keys = keys(10);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void largeRepliesTakeTurns(boolean atomic) throws Exception {
+    setAtomic(atomic);
+    // Seven values stay just below the size limit of a transaction.
+    List<String> keys = keys(atomic ? 7 : 10);
     store(keys, 40_000);
     List<String> expected = new ArrayList<>(replies(keys, 40_000));
     expected.add(array(expected));
@@ -209,8 +229,10 @@ class EndpointMemoryTest {
         expected);
   }
 
-  @Test
-  void largeWritesTakeTurns() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void largeWritesTakeTurns(boolean atomic) throws Exception {
+    setAtomic(atomic);
     askTogether(mset(keys(4), 50_000), List.of("+OK|"));
   }
 
@@ -233,8 +255,10 @@ class EndpointMemoryTest {
     assertEquals("+PONG|", client.reply());
   }
 
-  @Test
-  void aReplyThatCannotFitIsAnErrorAndTheConnectionStays() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplyThatCannotFitIsAnErrorAndTheConnectionStays(boolean atomic) throws Exception {
+    setAtomic(atomic);
     store(List.of("a", "b"), 500_000);
     client.send("MGET" + " a b".repeat(40) + "\r\n");
     assertTrue(client.reply().startsWith("-OOM"));

@@ -87,6 +87,10 @@ class MemberConfigTest {
   @Test
   void multiKeyCommandsAreAtomicInANewCluster(@TempDir Path root) throws Exception {
     assertTrue(isAtomic(root));
+    ClusterFile created = ClusterPlan.create(plan().settings().forNewCluster());
+    assertTrue(regenerate(root, created).flag("atomic-multi-key-strict"));
+    ClusterFile ofRelease04 = plan("--set=atomic-multi-key=yes");
+    assertFalse(regenerate(root, ofRelease04).flag("atomic-multi-key-strict"));
     assertFalse(isAtomic(root, "--set=Atomic-Multi-Key=no"));
   }
 

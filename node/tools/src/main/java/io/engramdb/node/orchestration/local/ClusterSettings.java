@@ -79,7 +79,7 @@ public record ClusterSettings(
 
   /** Adds the defaults that differ from those of an upgraded cluster. */
   public ClusterSettings forNewCluster() {
-    return withDefault("atomic-multi-key", "yes");
+    return withDefault("atomic-multi-key", "yes").withDefault("atomic-multi-key-strict", "yes");
   }
 
   /** Adds a directive, unless these settings name it. */
