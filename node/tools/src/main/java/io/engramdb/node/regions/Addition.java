@@ -28,6 +28,11 @@ import java.util.stream.Collectors;
 
 /** Checks everything that it can before the first change, and then joins one cluster at a time. */
 final class Addition {
+  private static final String ACROSS_SHARDS =
+      "In a region with several shards, commands, transactions and scripts with keys in several"
+          + " slots fail, and MGET, MSET, DEL and similar commands are split by slot and are not"
+          + " atomic, whatever atomic-multi-key says.";
+
   private final Clusters clusters;
   private final boolean allowsPlainLinks;
   private final List<ClusterClient> members = new ArrayList<>();
@@ -46,6 +51,10 @@ final class Addition {
     clusters.reached().stream().filter(each -> !members.contains(each)).forEach(newcomers::add);
     checkGroup(grouped);
     checkClusters();
+    // Also with one shard, because a region can scale out.
+    if (LinkTerms.isClusterMode(clusters.reached().getFirst().state().terms())) {
+      clusters.report("warning: " + ACROSS_SHARDS);
+    }
     if (grouped.isEmpty()) {
       found(newcomers.removeFirst());
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinkTerms {
   private static final String UNSET = "unset";
+  private static final String CLUSTER_MODE = "cluster-enabled";
 
   /** Later versions run operations alike, so regions stay linked while they upgrade in turn. */
   private static final FeatureVersion OPERATIONS_VERSION = FeatureVersion.EXTENSIONS;
@@ -23,11 +24,15 @@ public final class LinkTerms {
   /** The terms of this node, by name. Shard thread only. */
   public static Map<String, String> of(ServerFeature.Host host) {
     Map<String, String> terms = new TreeMap<>();
-    terms.put("cluster-enabled", host.peers().isClusterEnabled() ? "yes" : "no");
+    terms.put(CLUSTER_MODE, host.peers().isClusterEnabled() ? "yes" : "no");
     int version = host.shard().keyspaces().features().current().number();
     terms.put("feature-version", Integer.toString(Math.min(version, OPERATIONS_VERSION.number())));
     terms.put("databases", Integer.toString(databases(host.shard().keyspaces())));
     return terms;
+  }
+
+  public static boolean isClusterMode(Map<String, String> terms) {
+    return "yes".equals(terms.get(CLUSTER_MODE));
   }
 
   /** How many databases a region has. Journals and links find a key's slot by its name alone. */
