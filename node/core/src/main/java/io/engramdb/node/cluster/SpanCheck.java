@@ -10,6 +10,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import java.util.List;
@@ -65,6 +66,17 @@ public final class SpanCheck implements AdmissionCheck {
     return client.viaEndpoint && refuse(spec, args, client) == null && client.spansShards;
   }
 
+  /** Whether the shards that store a request's data check their memory, instead of this one. */
+  public boolean leavesMemoryCheckToOthers(CommandSpec spec, Args args, ClientState client) {
+    TransactionState transaction = client.transaction;
+    return client.spansShards
+        || (transaction.open
+            && transaction.spansSlots
+            && !spec.isExec()
+            && isActive()
+            && (transaction.selects() || needsCoordinator(spec, args, client.database)));
+  }
+
   private boolean isActive() {
     return parts.isAvailable().getAsBoolean() && !slots.isUnsharded();
   }
@@ -87,12 +99,26 @@ public final class SpanCheck implements AdmissionCheck {
     }
     if (!isActive()) {
       transaction.broken |= !hasAllWatches(transaction);
+      if (spec.isExec() && !slots.isUnsharded() && listsAllShards(client)) {
+        return EndpointScope.SPANS_SHARDS;
+      }
       return refusal != null && refusal.isRedirect() ? CommandError.CROSS_SLOT : refusal;
     }
     if (!spec.isExec()) {
       return mayCross(spec, args, client.database) ? null : CommandError.CROSS_SLOT;
     }
     return transaction.failed || transaction.broken ? null : judgeQueue(client);
+  }
+
+  private static boolean listsAllShards(ClientState client) {
+    int database = client.database;
+    for (Queued queued : client.transaction.queue()) {
+      database = ClusterDatabases.selectedAfter(queued.spec(), queued.args(), database);
+      if (database == 0 && queued.spec().listsDatabase()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean hasAllWatches(TransactionState transaction) {
@@ -110,17 +136,18 @@ public final class SpanCheck implements AdmissionCheck {
     for (Queued queued : transaction.queue()) {
       CommandSpec spec = queued.spec();
       database = ClusterDatabases.selectedAfter(spec, queued.args(), database);
-      if (!mayCross(spec, queued.args(), database)
-          || (database == 0 && namesForeignChannel(spec, queued.args()))) {
+      if (!mayCross(spec, queued.args(), database)) {
         return CommandError.CROSS_SLOT;
       }
-      spans |= needsCoordinator(spec, queued.args(), database);
+      spans |=
+          needsCoordinator(spec, queued.args(), database)
+              || (database == 0 && namesForeignChannel(spec, queued.args()));
     }
     client.spansShards = spans;
     return null;
   }
 
-  /** The subscribers on another shard's cluster ports would miss the message. */
+  /** The coordinator passes the message on, for the subscribers on that shard's cluster ports. */
   private boolean namesForeignChannel(CommandSpec spec, Args args) {
     return spec.has(CommandFlag.PUBLISHES)
         && !spec.keys().isEmpty()
@@ -137,7 +164,8 @@ public final class SpanCheck implements AdmissionCheck {
       return true;
     }
     List<Use> keys = RequestKeys.of(spec, args, database);
-    if (RequestKeys.reachesAnySlot(spec, args, database)
+    if ((database == 0 && spec.listsDatabase())
+        || RequestKeys.reachesAnySlot(spec, args, database)
         || !keys.stream().allMatch(use -> parts.serves().test(use.slot()))) {
       return true;
     }
@@ -148,7 +176,7 @@ public final class SpanCheck implements AdmissionCheck {
 
   @Override
   public @Nullable CommandError refuseQueued(CommandSpec spec, Args args, ClientState client) {
-    if (client.spansShards && spec.usesDatabase()) {
+    if (client.spansShards && (spec.usesDatabase() || spec.has(CommandFlag.PUBLISHES))) {
       return null;
     }
     CommandError refusal = slots.refuseQueued(spec, args, client);
@@ -162,7 +190,8 @@ public final class SpanCheck implements AdmissionCheck {
 
   @Override
   public @Nullable CommandError refuseInScript(CommandSpec spec, Args args, ClientState client) {
-    if (client.spansShards && (spec.usesDatabase() || spec.isSelect())) {
+    if (client.spansShards
+        && (spec.usesDatabase() || spec.isSelect() || spec.has(CommandFlag.PUBLISHES))) {
       return mayCross(spec, args, client.database) ? null : CommandError.CROSS_SLOT;
     }
     CommandError refusal = slots.refuseInScript(spec, args, client);

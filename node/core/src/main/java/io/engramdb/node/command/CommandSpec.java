@@ -267,6 +267,11 @@ public final class CommandSpec {
     return onlyReads;
   }
 
+  /** Whether it is KEYS, SCAN, DBSIZE or RANDOMKEY. */
+  public boolean listsDatabase() {
+    return has(CommandFlag.LISTS_KEYS) && has(CommandFlag.WHOLE_DATABASE);
+  }
+
   /** Whether the command changes what is replicated but is no key: only a primary runs it. */
   public boolean isLogged() {
     return logged;

@@ -48,6 +48,9 @@ public interface SpanningPort {
   /** Precedes each request of an endpoint's client that may write on this shard alone. */
   void beforeWriteInPlace();
 
+  /** Whether full memory or a full disk on this shard is no reason to refuse the request now. */
+  boolean leavesMemoryCheckToOthers(CommandSpec spec, Args args, ClientState client);
+
   /** Starts an admitted command, or the client's transaction if the command is EXEC. */
   SpanningReply begin(CommandSpec spec, Args args, ClientState client);
 }

@@ -75,6 +75,10 @@ final class TrackingTable implements KeyChangeListener {
 
   private long maxKeys;
   private long currentId;
+
+  /** Whether the running command applies a write that its client made earlier, on a draft. */
+  private boolean appliesDraft;
+
   private boolean inCommand;
 
   /** Whether the running command has invalidated everything already. */
@@ -169,6 +173,7 @@ final class TrackingTable implements KeyChangeListener {
     inCommand = true;
     flushed = false;
     currentId = client.id;
+    appliesDraft = client.spansShards;
   }
 
   /**
@@ -309,6 +314,11 @@ final class TrackingTable implements KeyChangeListener {
       boolean ownChange = byCurrent && id == currentId && state != null && state.noLoop;
       if (state != null && !state.broadcast && !ownChange) {
         send(reader, state, message);
+      } else if (ownChange && appliesDraft) {
+        // Its transaction may have read the key after this write.
+        readers.computeIfAbsent(key, this::newReaders).add(id);
+        metrics.trackedItems++;
+        count();
       }
     }
   }

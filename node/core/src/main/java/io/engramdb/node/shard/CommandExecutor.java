@@ -492,7 +492,7 @@ public final class CommandExecutor implements TransactionPort {
       return CommandError.NOT_IN_TRANSACTION;
     }
     CommandError refusal = refuseByChecks(spec, args, client);
-    refusal = refusal != null ? refusal : stateCheck.refuse(spec, client);
+    refusal = refusal != null ? refusal : stateCheck.refuseRequest(spec, args, client);
     refusal = refusal != null ? refusal : SubscriberMode.refuse(spec, client);
     refusal = refusal != null || barrier == null ? refusal : barrier.refuse(spec, keyspaces);
     return refusal != null ? refusal : refuseToQueue(spec, args, client);

@@ -1,6 +1,7 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EffectRecorder;
@@ -12,6 +13,7 @@ import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +40,14 @@ public final class DecidedEffects extends HandlerContext {
   /**
    * Puts a change of state and the effects into one record. The caller then ends the run.
    *
+   * @param noLoopClients for each effect, the client that gets no invalidation for it, or 0
    * @return false if a value could not be read from flash, so that nothing is logged
    */
-  public boolean apply(@Nullable StateChange change, List<Effect> effects, Provenance provenance) {
+  public boolean apply(
+      @Nullable StateChange change,
+      List<Effect> effects,
+      IntToLongFunction noLoopClients,
+      Provenance provenance) {
     shard.beginTurn();
     RecordBuffer record = pipeline.recorder();
     batch.begin();
@@ -54,7 +61,10 @@ public final class DecidedEffects extends HandlerContext {
     int effectsBefore = record.effectCount();
     long reserved = memory.reservedBytes();
     try {
-      effects.forEach(effect -> apply(effect, record));
+      for (int i = 0; i < effects.size(); i++) {
+        actFor(noLoopClients.applyAsLong(i));
+        apply(effects.get(i), record);
+      }
     } catch (ColdReadException unreadable) {
       memory.releaseTo(reserved);
       keyspaces.endCommand();
@@ -67,6 +77,14 @@ public final class DecidedEffects extends HandlerContext {
     record.endRun(effectsBefore, true);
     pipeline.endRun();
     return true;
+  }
+
+  private void actFor(long clientId) {
+    if (client.id != clientId) {
+      client = new ClientState(clientId, "", "", 0);
+      client.authenticated = true;
+      client.spansShards = true;
+    }
   }
 
   private void apply(Effect effect, RecordBuffer record) {

@@ -1,11 +1,13 @@
 package io.engramdb.node.shard;
 
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ScriptPort.Obstacle;
+import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,17 @@ final class StateCheck {
 
   ShardState state() {
     return state;
+  }
+
+  /** As {@link #refuse}, for a client's request, whose data may belong on other shards. */
+  @Nullable CommandError refuseRequest(CommandSpec spec, Args args, ClientState client) {
+    CommandError refusal = refuse(spec, client);
+    boolean isFull = refusal == CommandError.OOM || refusal == CommandError.NO_SPACE;
+    return isFull
+            && limits.spanning instanceof SpanningPort spanning
+            && spanning.leavesMemoryCheckToOthers(spec, args, client)
+        ? null
+        : refusal;
   }
 
   /** Why this command may not run now, or null. */

@@ -35,6 +35,7 @@ public final class StepRunner extends HandlerContext {
   private Setting setting = new Setting(client, 0, false, false, false);
   private EffectRecorder effects = EffectRecorder.NONE;
   private @Nullable KeyWait wait;
+  private boolean hasReadClock;
 
   private StepRunner(Shard shard, Keyspaces keyspaces, AccessTracker tracker) {
     super(keyspaces, shard.memory(), shard.random(), tracker.changes());
@@ -69,6 +70,7 @@ public final class StepRunner extends HandlerContext {
     client = setting.client();
     effects = recorder;
     wait = null;
+    hasReadClock = false;
     ExpiryMode mode = setting.keepsExpired() ? ExpiryMode.REPLAY : ExpiryMode.PRIMARY;
     keyspaces.beginCommand(setting.nowMs(), mode, !client.noTouch || spec.isTouch());
     invoke(spec, args, reply);
@@ -111,7 +113,13 @@ public final class StepRunner extends HandlerContext {
 
   @Override
   public long nowMs() {
+    hasReadClock = true;
     return setting.nowMs();
+  }
+
+  /** Whether the handler of the last command has asked for the time. */
+  public boolean hasReadClock() {
+    return hasReadClock;
   }
 
   @Override

@@ -205,7 +205,9 @@ final class Planner {
     boolean queues = queues(operation);
     if (queues) {
       operation.database = databaseAfter(operation, open);
-      if (endpoint.routes().serving.size() > 1
+      if (listsAllShards(operation, operation.database) && endpoint.spans.isExtended()) {
+        open.spans = true;
+      } else if (endpoint.routes().serving.size() > 1
           && operation.spec != null
           && !operation.spec.has(CommandFlag.NO_MULTI)
           && Policies.spansShards(
@@ -226,6 +228,10 @@ final class Planner {
         changeConnection(operation, Request.BY_TRANSACTION, open.startsListening);
       }
     }
+  }
+
+  private static boolean listsAllShards(Operation operation, int database) {
+    return database == 0 && operation.spec != null && operation.spec.listsDatabase();
   }
 
   private static boolean queues(Operation operation) {
@@ -254,6 +260,9 @@ final class Planner {
         return false;
       }
       database = databaseAfter(operation, transaction);
+      if (listsAllShards(operation, database)) {
+        return true;
+      }
     } else if (operation.policy != Policy.WATCH) {
       return operation.policy == Policy.WAIT && mirror.crossedShards;
     }

@@ -107,7 +107,9 @@ final class RelayedSession implements Relay {
     int database = client.database;
     for (TransactionState.Queued queued : client.transaction.queue()) {
       database = ClusterDatabases.selectedAfter(queued.spec(), queued.args(), database);
-      client.transaction.failed |= host.scope.isPartial(queued.spec(), queued.args(), database);
+      client.transaction.failed |=
+          host.scope.isPartial(queued.spec(), queued.args(), database)
+              && !(client.transaction.spansSlots && queued.spec().listsDatabase());
     }
   }
 

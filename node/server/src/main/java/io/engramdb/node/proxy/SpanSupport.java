@@ -35,6 +35,11 @@ final class SpanSupport {
     return endpoint.clusterMode() && port != null && port.isAvailable();
   }
 
+  /** Whether a transaction may also list the keys of all shards. */
+  boolean isExtended() {
+    return isAvailable() && shard.keyspaces().features().current().supportsExtendedTransactions();
+  }
+
   /** Whether it is too early to refuse a transaction for its slots. */
   boolean isUndecided() {
     if (!endpoint.clusterMode() || isAvailable()) {

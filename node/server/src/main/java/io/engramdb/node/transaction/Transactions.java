@@ -11,7 +11,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.engine.DatabaseKey;
-import io.engramdb.node.engine.SparedKeys;
+import io.engramdb.node.engine.Entry;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.Shard;
@@ -20,6 +20,7 @@ import io.engramdb.node.transaction.commands.Requests;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.MessageOrder;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Scratch;
 import io.engramdb.node.transaction.common.TransactionLog;
@@ -36,6 +37,7 @@ import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Reply.Status;
 import io.engramdb.node.transaction.v1.Request;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -55,12 +57,13 @@ public final class Transactions implements SpanningPort {
   private final Drafts drafts;
   private final Participant participant;
   private final Bells bells;
+  private final MessageOrder messageOrder;
   private final Coordinator coordinator;
   private final Scripts scripts;
   private final Requests requests;
   private final Receipts receipts;
   private final OpenTransactions open;
-  private final SparedKeys prepared;
+
   private boolean active;
 
   /**
@@ -82,13 +85,15 @@ public final class Transactions implements SpanningPort {
     participant = new Participant(host, drafts, log);
     bells = new Bells(host, drafts.runner);
     Calls calls = this::call;
-    coordinator = new Coordinator(host, calls, new Decisions(host, calls, drafts, log), random);
+    messageOrder = new MessageOrder(host, calls);
+    coordinator =
+        new Coordinator(host, calls, new Decisions(host, calls, drafts, log, messageOrder), random);
     scripts = new Scripts(host, scratch, log);
     Crossings crossings = new Crossings(host, scratch, scripts);
     requests = new Requests(host, calls, coordinator, crossings, this::activate);
     receipts = new Receipts(host, log);
     open = new OpenTransactions(host, coordinator.decisions);
-    prepared = (database, entry) -> records.isPrepared(DatabaseKey.of(database, entry));
+
     records.listen(this::recordsChanged);
     shard.join(new RoleListener());
     shard.limits().spanning = this;
@@ -127,6 +132,11 @@ public final class Transactions implements SpanningPort {
     if (!records.hasJoinedSlots() && host.isLeading()) {
       JoinedSlots.log(shard);
     }
+  }
+
+  @Override
+  public boolean leavesMemoryCheckToOthers(CommandSpec spec, Args args, ClientState client) {
+    return check.leavesMemoryCheckToOthers(spec, args, client);
   }
 
   @Override
@@ -171,7 +181,8 @@ public final class Transactions implements SpanningPort {
       case EXECUTE -> drafts.execute(request);
       case KEEP -> participant.keep(id, request.getTicket());
       case CONFIRM -> participant.confirm(id, request.getTicket());
-      case PREPARE -> participant.prepare(id, request.getTicket(), request.getShared());
+      case PREPARE -> prepare(request);
+      case PUBLISH -> messageOrder.publishHere(request.getMessagesList());
       case COMMIT_ALONE -> participant.commitAlone(id, request.getTicket());
       case COMMIT -> participant.commit(id, request.getIndex());
       case ABORT -> {
@@ -186,14 +197,28 @@ public final class Transactions implements SpanningPort {
     };
   }
 
+  private CompletableFuture<Reply> prepare(Request request) {
+    AttemptId id = request.getId();
+    CompletableFuture<Reply> vote =
+        participant.prepare(id, request.getTicket(), request.getShared());
+    return request.getPublishes()
+        ? vote.thenCompose(reply -> messageOrder.afterArrival(List.of(id.getShard()), reply))
+        : vote;
+  }
+
   private void recordsChanged() {
-    shard.keyspaces().pin(records.hasPrepares() ? prepared : null);
+
     if (hasRecords()) {
       activate();
     }
     if (active) {
       drafts.released();
     }
+  }
+
+  private boolean isPinned(int database, Entry entry) {
+    DatabaseKey key = DatabaseKey.of(database, entry);
+    return records.isPrepared(key) || drafts.table.isLocked(key);
   }
 
   private boolean hasRecords() {
@@ -204,6 +229,7 @@ public final class Transactions implements SpanningPort {
     if (!active) {
       active = true;
       shard.limits().locks = drafts.lockedKeys;
+      shard.keyspaces().pin(this::isPinned);
       host.scheduler().schedule(this::tick, TICK_MS);
     }
   }
@@ -224,6 +250,7 @@ public final class Transactions implements SpanningPort {
       host.scheduler().schedule(this::tick, TICK_MS);
     } else {
       shard.limits().locks = null;
+      shard.keyspaces().pin(null);
       drafts.table.rest();
       drafts.lockedKeys.forgetWaits();
     }

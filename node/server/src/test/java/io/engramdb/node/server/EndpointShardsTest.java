@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Key b is on shard 0, a is on shard 1, and shard 2 starts without slots. */
@@ -121,22 +122,19 @@ class EndpointShardsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "KEYS *",
-        "KEYS *{b}",
-        "KEYS {a}*",
-        "KEYS {}*",
-        "SCAN 0",
-        "SCAN 0 MATCH {b}* MATCH *",
-        "DBSIZE",
-        "RANDOMKEY",
-        "FLUSHALL",
-        "FLUSHDB",
-        "INFO keyspace",
-        "SLOWLOG LEN",
-        "LASTSAVE"
-      })
+  @CsvSource({"*, 4", "*{b}, 1", "{a}*, 1", "{}*, 1"})
+  void aScriptListsTheKeysOfAllShards(String pattern, int count) throws Exception {
+    check(client, "MSET {a} 1 {b} 2 c 3 {}d 4", "+OK|");
+    for (String keys : List.of(" 0 ", " 1 b ")) {
+      String call =
+          "EVAL \"return {#redis.call('KEYS', ARGV[1]), redis.call('DBSIZE')}\"" + keys + pattern;
+      check(client, call, "*2|:" + count + "|:4|");
+      checkContains(client, "MULTI; " + call + "; EXEC", "*1|*2|:" + count + "|:4|");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FLUSHALL", "FLUSHDB", "INFO keyspace", "SLOWLOG LEN", "LASTSAVE"})
   void aScriptCannotReportAPartialResult(String command) throws Exception {
     String body = "pcall(redis.pcall, unpack(ARGV)) return 1";
     check(client, "MSET a 1 b 2 c 3", "+OK|");
@@ -150,7 +148,7 @@ class EndpointShardsTest {
     for (String call : List.of("EVAL \"" + body + "\"", "EVALSHA " + sha, "FCALL any")) {
       for (String keys : List.of(" 0 ", " 1 b ")) {
         checkContains(client, call + keys + command, "-");
-        checkContains(client, "MULTI; " + call + keys + command + "; EXEC", "*1|-");
+        checkContains(client, "MULTI; " + call + keys + command + "; EXEC", "+QUEUED|-CROSSSLOT");
       }
     }
     check(client, "DBSIZE", ":3|");

@@ -28,6 +28,10 @@ final class SimCalls {
   private static final long WATCH_MS = 200;
 
   final SimCluster cluster;
+  final SimMessages messages = new SimMessages();
+
+  /** Runs whenever a transaction asks about its cluster, and may throw. */
+  Runnable onUse = () -> {};
 
   private final Random random;
   private final Map<SimNode, SimTransactionNode> processes = new HashMap<>();
@@ -171,8 +175,11 @@ final class SimCalls {
         return;
       }
       long limitMs = happens(0.2) ? 3_500 : happens(10) ? 60 : 2;
+      Runnable earlierMessages =
+          messages.sentSoFar(SimSlotNode.numberOf(from.ownId()), SimSlotNode.numberOf(to.ownId()));
       Runnable arrival =
           () -> {
+            earlierMessages.run();
             arrive.run();
             afterStep.accept(receiver);
           };

@@ -89,6 +89,14 @@ final class SimRequest {
         reads.add(new Read(read.words().get(i + 1), value));
       }
     }
+    for (Result listing :
+        resultsOf("KEYS")
+            .filter(each -> each.words().contains(TransactionLoad.ALL_DURABLE))
+            .toList()) {
+      TransactionLoad.DURABLE.stream()
+          .filter(key -> !((List<?>) listing.reply()).contains(key))
+          .forEach(key -> reads.add(new Read(key, KeyVersions.ABSENT)));
+    }
     return reads;
   }
 

@@ -10,11 +10,13 @@ import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.commands.PubSubCommands;
 import io.engramdb.node.commands.SlotMoveCommands;
 import io.engramdb.node.engine.KeyPredicate;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.engine.ShardSlots.Move;
 import io.engramdb.node.feature.Features;
+import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.resharding.InitialSlots;
 import io.engramdb.node.resharding.SlotMover;
@@ -26,9 +28,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the real {@link SlotMover} of one process to the other shards of its cluster. */
 final class SimSlotNode implements SlotMover.Node {
@@ -42,6 +46,7 @@ final class SimSlotNode implements SlotMover.Node {
   private final SlotMover mover;
   private final ClusterNode self;
   private final Map<Integer, ShardDescriptor> others = new TreeMap<>();
+  private @Nullable MessageHub hub;
   private final Map<Integer, Move> offered = new TreeMap<>();
 
   SimSlotNode(SimCluster cluster, int shardNumber, SimNode node, SlotSet initialSlots) {
@@ -76,6 +81,11 @@ final class SimSlotNode implements SlotMover.Node {
     return node.shard().state() == ShardState.LEADING && SimCluster.owned(node).contains(slot);
   }
 
+  /** Lets the process publish messages. */
+  void publishThrough(MessageHub newHub) {
+    hub = newHub;
+  }
+
   CommandSet commands(AdmissionCheck check) {
     CommandFamily moves =
         SlotMoveCommands.of(
@@ -83,7 +93,10 @@ final class SimSlotNode implements SlotMover.Node {
             client -> new SimFeed(node, client).start(slotFinder()),
             this::view,
             node.durable()::heardIndex);
-    return new CommandSet(SimNode.table(moves), List.of(check), ExecutionListener.NONE);
+    return new CommandSet(
+        SimNode.table(moves, new PubSubCommands(node::sessions, () -> Objects.requireNonNull(hub))),
+        List.of(check),
+        ExecutionListener.NONE);
   }
 
   /** Replaces CLUSTER MIGRATION IMPORT, whose random ids would not follow from the seed. */

@@ -6,7 +6,6 @@ import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.durability.ReadBarriers;
 import io.engramdb.node.net.RespWriters;
 import io.engramdb.node.pubsub.MessageHub;
-import io.engramdb.node.pubsub.MessageRelay;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.session.ReplicaReads;
 import io.engramdb.node.shard.Shard;
@@ -45,7 +44,12 @@ final class SimTransactionNode implements Shards {
     scheduler = node.scheduler();
     Shard shard = node.shard();
     MessageHub hub =
-        new MessageHub(shard, id -> node.sessions().find(id), MessageRelay.NONE, shard.metrics());
+        new MessageHub(
+            shard,
+            id -> node.sessions().find(id),
+            (_, _, payload) -> calls.messages.send(SimSlotNode.numberOf(slots.shardId()), payload),
+            shard.metrics());
+    slots.publishThrough(hub);
     Host host =
         new Host(
             shard,
@@ -99,11 +103,13 @@ final class SimTransactionNode implements Shards {
 
   @Override
   public String ownId() {
+    calls.onUse.run();
     return slots.shardId();
   }
 
   @Override
   public Map<String, SlotSet> owners() {
+    calls.onUse.run();
     Map<String, SlotSet> owners = new TreeMap<>(Map.of(ownId(), SimCluster.owned(node)));
     slots.others().forEach(other -> owners.put(other.id(), other.slots()));
     return owners;
@@ -111,6 +117,7 @@ final class SimTransactionNode implements Shards {
 
   @Override
   public boolean serves(int slot) {
+    calls.onUse.run();
     return slots.serves(slot);
   }
 
@@ -121,6 +128,7 @@ final class SimTransactionNode implements Shards {
 
   @Override
   public boolean mayCall() {
+    calls.onUse.run();
     return true;
   }
 
@@ -131,6 +139,7 @@ final class SimTransactionNode implements Shards {
 
   @Override
   public CompletableFuture<Reply> call(String shard, Request request, long timeoutMs) {
+    calls.onUse.run();
     return calls.call(this, SimSlotNode.numberOf(shard), request, timeoutMs);
   }
 }

@@ -16,6 +16,8 @@ final class TransactionLoad {
   /** At first, shard 0 has a and d, shard 1 has b and f, and shard 2 has c and g. */
   static final List<String> DURABLE = List.of("a", "b", "c", "d", "f", "g");
 
+  static final String ALL_DURABLE = "[abcdfg]";
+
   /** Strings that expire, and may be evicted. */
   static final List<String> VOLATILE = List.of("temp{a}", "temp{b}", "temp{c}");
 
@@ -88,7 +90,7 @@ final class TransactionLoad {
     List<String> keys = pick(STRINGS, random.nextInt(2, 4));
     String first = keys.getFirst();
     String accesses = keys.stream().map(this::access).collect(Collectors.joining("; "));
-    return switch (random.nextInt(20)) {
+    return switch (random.nextInt(22)) {
       case 0, 1, 2, 3, 4 -> accesses;
       case 5, 6, 7 -> "APPEND a #; " + access(first.equals("a") ? "b" : first);
       case 8 -> "WATCH " + first + "; " + accesses;
@@ -99,6 +101,8 @@ final class TransactionLoad {
       case 14 -> "MSET " + String.join(" # ", keys) + " #";
       case 15 -> "MSETNX " + String.join(" # ", pick(VOLATILE, 2)) + " #";
       case 16, 17 -> "GET " + first;
+      case 18 -> accesses + "; KEYS " + ALL_DURABLE;
+      case 19 -> "GET " + first + "; KEYS " + ALL_DURABLE;
       default -> "APPEND " + first + " #";
     };
   }

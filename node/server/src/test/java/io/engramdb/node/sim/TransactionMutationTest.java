@@ -23,9 +23,13 @@ class TransactionMutationTest {
   private static final String PARTICIPANT = "transaction.participant.Participant";
   private static final String DECISIONS = "transaction.coordinator.Decisions";
   private static final String DRAFTS = "transaction.participant.Drafts";
+  private static final String LOCK_RULES = "transaction.participant.LockRules";
   private static final String LOCKED_KEYS = "transaction.participant.LockedKeys";
   private static final String MUTANTS = "transaction.participant.TransactionMutants";
 
+  private static final String LOCK_TABLE = "transaction.participant.LockTable";
+  private static final String TIME_LAG = "transaction.coordinator.TimeLag";
+  private static final String LISTING = "a wrong listing";
   private static final String HALF = "half a transaction";
   private static final String CYCLE = "not strictly serializable";
   private static final String STALE = "a write saw another value";
@@ -55,15 +59,43 @@ class TransactionMutationTest {
           new Mutant(PARTICIPANT, redirects("confirm", "confirm", MUTANTS), CYCLE);
       case READER_LOSES_ITS_LOCKS ->
           new Mutant(PARTICIPANT, redirects("confirm", "take", MUTANTS + "$AnyDraft"), CYCLE);
-      case KEY_CHANGES_DURING_A_READ ->
-          new Mutant("transaction.participant.LockTable", skips("changing", "forEach"), CYCLE);
+      case KEY_CHANGES_DURING_A_READ -> new Mutant(LOCK_TABLE, skips("changing", "forEach"), CYCLE);
       case LOCKS_IN_OPPOSITE_ORDERS ->
-          new Mutant(DRAFTS, redirects("isTaken", "compare", MUTANTS), "no progress");
+          new Mutant(LOCK_RULES, redirects("waitsFor", "compare", MUTANTS), "no progress");
       case PREPARED_KEY_IS_DUE, MEMORY_FILLS_BESIDE_A_PREPARED_KEY ->
           new Mutant("engine.Keyspaces", answers("isPinned", 0), STALE);
       case PREPARED_KEY_MOVES -> new Mutant(LOCKED_KEYS, answers("hasPreparedKeysIn", 0), HALF);
       case DEPOSED_TARGET_SEES_A_RELEASE ->
           new Mutant("resharding.SlotMover", answers("isSettled", 1), "two shards serve");
+      case LOCKED_KEY_IS_DUE ->
+          new Mutant(LOCK_TABLE, answers("isLocked", 0), "an expiry has dropped");
+      case READ_MEETS_A_DUE_LOCKED_KEY ->
+          new Mutant(LOCKED_KEYS, answers("isDue", 0), "a read has seen an expired key");
+      case LEASE_WAITS_FOR_A_LOCK ->
+          new Mutant(TIME_LAG, skips("answered", "waited"), "a TTL counts");
+      case LEASE_WAITS_FOR_A_BUSY_SHARD ->
+          new Mutant(TIME_LAG, answers("delayedSince", 0), "a TTL counts");
+      case RESTARTED_DRAFT_HAS_WRITTEN ->
+          new Mutant(DRAFTS, skips("execute", "restart"), "a write has run twice");
+      case READERS_OVERLAP ->
+          new Mutant("transaction.common.Locking", skips("of", "getShares"), "no progress");
+      case READER_FOLLOWS_A_WAITING_WRITER ->
+          new Mutant(LOCKED_KEYS, answers("queuesBehindClient", 0), "a reader has passed");
+      case LISTING_MEETS_A_PREPARED_KEY ->
+          new Mutant(LOCK_RULES, skips("lockListing", "hasPreparedKeysAmong"), LISTING);
+      case WRITE_MEETS_A_LISTING ->
+          new Mutant(LOCK_TABLE, skips("blockersOf", "anyMatch"), LISTING);
+      case WRITE_MEETS_A_PREPARED_LISTING ->
+          new Mutant(LOCKED_KEYS, skips("examine", "isListed"), LISTING);
+      case SLOT_MOVES_DURING_A_LISTING -> new Mutant(DRAFTS, answers("servesListings", 1), LISTING);
+      case PARTICIPANT_PUBLISHES_NEXT ->
+          new Mutant(
+              "transaction.common.MessageOrder", skips("afterArrival", "hasNext"), "messages are");
+      case PARTICIPANT_HAS_PUBLISHED ->
+          new Mutant("transaction.Transactions", skips("prepare", "getPublishes"), "messages are");
+      case OTHER_SHARD_IS_FULL ->
+          new Mutant(
+              "transaction.coordinator.AttemptScripts", answers("isAdmittedBy", 1), "a full shard");
     };
   }
 

@@ -41,7 +41,25 @@ final class TransactionSchedules {
     PREPARED_KEY_IS_DUE(TransactionSchedules::preparedKeyIsDue),
     MEMORY_FILLS_BESIDE_A_PREPARED_KEY(TransactionSchedules::memoryFillsBesideAPreparedKey),
     PREPARED_KEY_MOVES(TransactionSchedules::preparedKeyMoves),
-    DEPOSED_TARGET_SEES_A_RELEASE(TransactionSchedules::deposedTargetSeesARelease);
+    DEPOSED_TARGET_SEES_A_RELEASE(TransactionSchedules::deposedTargetSeesARelease),
+    LOCKED_KEY_IS_DUE(each -> new OneServerSchedules(each).lockedKeyIsDue()),
+    READ_MEETS_A_DUE_LOCKED_KEY(each -> new OneServerSchedules(each).lockedKeyIsDue()),
+    LEASE_WAITS_FOR_A_LOCK(each -> new OneServerSchedules(each).leaseWaitsForALock()),
+    RESTARTED_DRAFT_HAS_WRITTEN(each -> new OneServerSchedules(each).leaseWaitsForALock()),
+    LEASE_WAITS_FOR_A_BUSY_SHARD(each -> new OneServerSchedules(each).leaseWaitsForABusyShard()),
+    READERS_OVERLAP(each -> new OneServerSchedules(each).readersOverlap()),
+    READER_FOLLOWS_A_WAITING_WRITER(
+        each -> new OneServerSchedules(each).readerFollowsAWaitingWriter()),
+    LISTING_MEETS_A_PREPARED_KEY(each -> new OneServerSchedules(each).listingMeetsAPreparedKey()),
+    WRITE_MEETS_A_LISTING(each -> new OneServerSchedules(each).writeMeetsAListing()),
+    WRITE_MEETS_A_PREPARED_LISTING(
+        each -> new OneServerSchedules(each).writeMeetsAPreparedListing()),
+    SLOT_MOVES_DURING_A_LISTING(each -> new OneServerSchedules(each).slotMovesDuringAListing()),
+    PARTICIPANT_PUBLISHES_NEXT(
+        each -> new OneServerSchedules(each).publishInTurn("APPEND a #; APPEND b #", "APPEND b #")),
+    PARTICIPANT_HAS_PUBLISHED(
+        each -> new OneServerSchedules(each).publishInTurn("APPEND b #", "APPEND a #; APPEND b #")),
+    OTHER_SHARD_IS_FULL(each -> new OneServerSchedules(each).otherShardIsFull());
 
     @SuppressWarnings("ImmutableEnumChecker") // It has no state.
     private final Consumer<TransactionSchedules> steps;
@@ -67,7 +85,7 @@ final class TransactionSchedules {
   /** Long enough for any request that does not wait. */
   private static final long STEP_MS = 40;
 
-  private final TransactionCluster run =
+  final TransactionCluster run =
       new TransactionCluster(new Random(1), TransactionSchedules::addShard);
   private final SimCluster cluster = run.cluster;
   private final SimCalls calls = run.calls;
@@ -82,27 +100,30 @@ final class TransactionSchedules {
     shard.snapshots().on(new SimDisks(), Long.MAX_VALUE);
   }
 
-  private void await(String what, BooleanSupplier condition) {
+  void await(String what, BooleanSupplier condition) {
     if (!cluster.runUntil(condition, 1000)) {
       cluster.violation("no progress: " + what);
     }
   }
 
-  private void awaitReply(SimRequest request) {
+  void awaitReply(SimRequest request) {
     await(request.toString(), () -> request.outcome == Outcome.DONE);
   }
 
-  private void complete(String text) {
-    awaitReply(run.send(text));
+  SimRequest complete(String text) {
+    SimRequest request = run.send(text);
+    awaitReply(request);
+    return request;
   }
 
-  private void begin(String text) {
-    run.send(text);
+  SimRequest begin(String text) {
+    SimRequest request = run.send(text);
     cluster.runFor(STEP_MS);
+    return request;
   }
 
   /** Begins a request, whose calls of a kind do not reach a shard. Returns what delivers them. */
-  private Runnable beginWithout(Kind kind, int shard, String text) {
+  Runnable beginWithout(Kind kind, int shard, String text) {
     calls.hold((to, each) -> to == shard && each == kind);
     begin(text);
     await("a call of " + text, calls::holdsAny);
@@ -110,13 +131,13 @@ final class TransactionSchedules {
   }
 
   /** Begins a request, whose participants do not learn the decision until {@link #release}. */
-  private void decide(String text) {
+  void decide(String text) {
     calls.hold((_, kind) -> kind == COMMIT || kind == ASK);
     begin(text);
     await("the decision of " + text, calls::holdsAny);
   }
 
-  private void release() {
+  void release() {
     calls.stopHolding().run();
   }
 
@@ -238,7 +259,7 @@ final class TransactionSchedules {
     release();
   }
 
-  private void moveB() {
+  void moveB() {
     int slot = SimCluster.slotOf("b");
     cluster.move(SlotSet.of(slot, slot), 1, 2);
   }

@@ -255,6 +255,7 @@ class WaitingTransactionsTest {
                     .apply(
                         StateChange.of(TransactionRecords.of(shard.keyspaces()), change),
                         List.of(),
+                        _ -> 0,
                         Provenance.METADATA));
   }
 

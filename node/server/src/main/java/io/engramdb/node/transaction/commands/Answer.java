@@ -40,17 +40,9 @@ public record Answer(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Null
   }
 
   @Override
-  public void publish() {
-    if (script != null) {
-      script.publish();
-    }
-  }
-
-  @Override
   public @Nullable CommandError writeTo(ReplyWriter writer) {
     if (script != null) {
       script.report();
-      script.publish();
     }
     CommandError error = script == null ? Resp.errorOf(reply) : script.failure();
     writer.encoded(reply);

@@ -23,9 +23,6 @@ final class ClientRequest implements SpanningReply {
   @FunctionalInterface
   interface Output {
     @Nullable CommandError writeTo(ReplyWriter reply);
-
-    /** Instead of {@link #writeTo} if the client has gone: publishes the request's messages. */
-    default void publish() {}
   }
 
   private final Host host;
@@ -39,7 +36,7 @@ final class ClientRequest implements SpanningReply {
   private Output output = _ -> null;
   private UnaryOperator<KeyWait> onBlocking = UnaryOperator.identity();
   private @Nullable BlockedCommand blocked;
-  private boolean written;
+
   private boolean cancelled;
 
   ClientRequest(
@@ -125,7 +122,7 @@ final class ClientRequest implements SpanningReply {
 
   @Override
   public void write(ReplyWriter reply) {
-    written = true;
+
     if (spec.isExec()) {
       executor.end(client);
     }
@@ -166,15 +163,6 @@ final class ClientRequest implements SpanningReply {
     if (blocked != null) {
       cancelled = true;
       blocked.cancel();
-    } else if (!written) {
-      host.after(
-          completion,
-          _ -> {
-            host.shard().beginTurn();
-            output.publish();
-            host.shard().runEnded();
-          },
-          _ -> {});
     }
   }
 }

@@ -38,6 +38,7 @@ public final class Crossings {
 
   static boolean runsInSteps(Invocation command) {
     return command.spec().runsScript()
+        || command.spec().listsDatabase()
         || (command.spec().crossing().way() != Crossing.Way.SPLIT
             && crosses(command, command.keys()));
   }
@@ -50,6 +51,13 @@ public final class Crossings {
   CompletableFuture<Answer> run(Attempt attempt, Invocation command) {
     if (command.spec().runsScript()) {
       return scripts.run(attempt, command, nested -> run(attempt, nested));
+    }
+    if (command.publishes()) {
+      return CompletableFuture.completedFuture(
+          Answer.of(attempt.publish(command.spec(), command.args(), command.database())));
+    }
+    if (command.spec().listsDatabase()) {
+      return unlessMalformed(command, _ -> new Listings(attempt, command).run());
     }
     List<Use> keys = command.keys();
     if (keys.isEmpty()) {

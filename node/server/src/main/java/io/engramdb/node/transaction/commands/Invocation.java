@@ -41,7 +41,11 @@ public record Invocation(
 
   /** For a script, whether it is known to only read. */
   boolean onlyReads() {
-    return spec.runsScript() ? !spec.mayReplicate(args) : spec.onlyReads();
+    return spec.runsScript() ? !spec.mayReplicate(args) : (spec.onlyReads() && !publishes());
+  }
+
+  boolean publishes() {
+    return spec.has(CommandFlag.PUBLISHES);
   }
 
   /** The same command with other words. */

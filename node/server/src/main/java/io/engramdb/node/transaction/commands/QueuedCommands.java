@@ -1,10 +1,8 @@
 package io.engramdb.node.transaction.commands;
 
-import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.SpanningPort;
@@ -15,7 +13,6 @@ import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.v1.Caller;
-import io.engramdb.node.transaction.v1.Result;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -27,14 +24,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of a client's transaction. Those that use data run in the attempt. The others run on
- * the coordinator once that has committed, so messages are published after the writes.
+ * The commands of a client's transaction. Those that use data or publish run in the attempt. The
+ * others run on the coordinator once that has committed.
  */
 final class QueuedCommands {
+  /** These concern the connection, but not how the other commands run or reply. */
+  private static final Set<String> INDEPENDENT =
+      Set.of("select", "client|id", "client|setname", "client|setinfo", "client|no-evict");
+
   /** A command, and the refusal that replaces it if the client's permissions have changed. */
   private record Item(Invocation command, @Nullable CommandError refusal) {
-    boolean usesData() {
-      return refusal == null && (command.spec().usesData() || command.spec().usesDatabase());
+    boolean runsInAttempt() {
+      return refusal == null
+          && (command.spec().usesData() || command.spec().usesDatabase() || command.publishes());
     }
   }
 
@@ -75,9 +77,17 @@ final class QueuedCommands {
   boolean hasUnsupported() {
     for (Item item : items) {
       CommandSpec spec = item.command().spec();
-      boolean changesConnection = spec.routing().policy().changesConnection() && !spec.isSelect();
-      boolean usesData = item.usesData() || spec.crossing().usesUnnamedKeys(item.command().args());
-      if (spec.isLogged() || changesConnection || (spec.keys().isEmpty() && usesData)) {
+      boolean changesConnection =
+          spec.routing().policy().changesConnection() && !INDEPENDENT.contains(spec.fullName());
+      boolean needsNoKey =
+          item.command().publishes()
+              || spec.runsScript()
+              || (spec.listsDatabase() && host.isExtended());
+      boolean usesData =
+          item.runsInAttempt() || spec.crossing().usesUnnamedKeys(item.command().args());
+      if (spec.isLogged()
+          || changesConnection
+          || (spec.keys().isEmpty() && usesData && !needsNoKey)) {
         return true;
       }
     }
@@ -85,7 +95,7 @@ final class QueuedCommands {
   }
 
   private Stream<Invocation> dataCommands() {
-    return items.stream().filter(Item::usesData).map(Item::command);
+    return items.stream().filter(Item::runsInAttempt).map(Item::command);
   }
 
   boolean onlyReads() {
@@ -115,7 +125,8 @@ final class QueuedCommands {
 
   /** Returns the replies of the commands that use data, or nothing if a watch is broken. */
   CompletableFuture<Optional<List<Answer>>> run(Attempt attempt) {
-    CompletableFuture<Boolean> broken = attempt.inOrder(true, () -> checkWatches(attempt));
+    CompletableFuture<Boolean> broken =
+        attempt.inOrder(true, () -> attempt.checkWatches(watched, caller));
     List<CompletableFuture<Answer>> answers = new ArrayList<>();
     for (Invocation command : dataCommands().toList()) {
       answers.add(
@@ -130,39 +141,12 @@ final class QueuedCommands {
         .thenCombine(broken, (all, isBroken) -> isBroken ? Optional.empty() : Optional.of(all));
   }
 
-  private CompletableFuture<Boolean> checkWatches(Attempt attempt) {
-    return attempt
-        .lock(watched, caller)
-        .thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
-  }
-
   /** The end of EXEC, for a result of {@link #run}. */
   ClientRequest.Output outputOf(Optional<List<Answer>> answers) {
-    return new ClientRequest.Output() {
-      @Override
-      public @Nullable CommandError writeTo(ReplyWriter reply) {
-        answers.ifPresentOrElse(all -> write(all, reply), reply::nilArray);
-        return null;
-      }
-
-      @Override
-      public void publish() {
-        answers.ifPresent(QueuedCommands.this::publish);
-      }
+    return reply -> {
+      answers.ifPresentOrElse(all -> write(all, reply), reply::nilArray);
+      return null;
     };
-  }
-
-  private void publish(List<Answer> answers) {
-    Iterator<Answer> next = answers.iterator();
-    for (Item item : items) {
-      CommandSpec spec = item.command().spec();
-      Args args = item.command().args();
-      if (item.usesData()) {
-        next.next().publish();
-      } else if (item.refusal() == null && spec.has(CommandFlag.PUBLISHES)) {
-        host.hub().publish(!spec.keys().isEmpty(), args.bytes(1), args.copy(2));
-      }
-    }
   }
 
   /** Writes the reply of EXEC, and runs the remaining commands in their places. */
@@ -175,7 +159,7 @@ final class QueuedCommands {
       CommandError refusal = item.refusal();
       if (refusal != null) {
         reply.error(refusal);
-      } else if (item.usesData()) {
+      } else if (item.runsInAttempt()) {
         CommandError error = next.next().writeTo(reply);
         executor.ranAcrossShards(command.spec(), command.args(), client, 0, error);
       } else {

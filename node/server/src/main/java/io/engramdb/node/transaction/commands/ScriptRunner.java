@@ -15,8 +15,6 @@ public interface ScriptRunner {
 
     /** Counts the calls so far, and shows them to monitors. */
     void report();
-
-    void publish();
   }
 
   /**

@@ -62,4 +62,16 @@ public final class Resp {
     elements.forEach(out::writeBytes);
     return out.toByteArray();
   }
+
+  public static byte[] nil(int protocol) {
+    return ascii(protocol == 3 ? "_\r\n" : "$-1\r\n");
+  }
+
+  public static byte[] bulkOf(byte[] content) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.writeBytes(header('$', content.length));
+    out.writeBytes(content);
+    out.writeBytes(ascii("\r\n"));
+    return out.toByteArray();
+  }
 }

@@ -192,6 +192,11 @@ public final class Scratch implements KeyChangeListener {
     return runOn(runner, spec, args, setting);
   }
 
+  /** Whether the handler of the last {@link #run} has asked for the time. */
+  public boolean hasReadClock() {
+    return runner.hasReadClock();
+  }
+
   /** Adds the hits and misses of the last {@link #run} to the shard's statistics. */
   public void countLookups() {
     KeyspaceStats live = host.shard().keyspaces().stats();

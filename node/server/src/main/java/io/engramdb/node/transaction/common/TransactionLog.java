@@ -42,7 +42,7 @@ public final class TransactionLog {
 
   /** Only while LEADING. */
   public void write(Change.Builder change) {
-    changeShard(() -> effects.apply(changeOf(change), List.of(), Provenance.METADATA));
+    changeShard(() -> effects.apply(changeOf(change), List.of(), _ -> 0, Provenance.METADATA));
   }
 
   /**
@@ -73,7 +73,14 @@ public final class TransactionLog {
     var commands = writes.getEffectsList().stream().map(Messages::effectOf).toList();
     Provenance provenance = Provenance.transaction(Messages.nameOf(id));
     Supplier<Boolean> apply =
-        () -> host.uncounted(() -> effects.apply(stateChange, commands, provenance));
+        () ->
+            host.uncounted(
+                () ->
+                    effects.apply(
+                        stateChange,
+                        commands,
+                        i -> writes.getEffects(i).getNoLoopClient(),
+                        provenance));
     if (!(writes.getHasEvents() ? host.hub().withoutEvents(apply) : apply.get())) {
       return false;
     }

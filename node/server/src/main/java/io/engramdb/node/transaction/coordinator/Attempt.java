@@ -3,9 +3,16 @@ package io.engramdb.node.transaction.coordinator;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EncodedReply;
+import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.v1.Age;
@@ -29,8 +36,7 @@ public final class Attempt {
   final AttemptId id;
   public final Age age;
 
-  /** Whether it takes locks. Otherwise it only reads, and fails if a key changes meanwhile. */
-  public final boolean locks;
+  public final Locking locking;
 
   final Calls calls;
 
@@ -38,6 +44,8 @@ public final class Attempt {
   private final CompletableFuture<@Nullable Void> outcome = new CompletableFuture<>();
 
   public final AttemptScripts scripts = new AttemptScripts();
+  public final TimeLag lag;
+  final AttemptMessages messages = new AttemptMessages();
 
   private final Host host;
   private final Map<String, SlotSet> owners;
@@ -51,12 +59,13 @@ public final class Attempt {
 
   private long heldBytes;
 
-  Attempt(Host host, Calls calls, AttemptId id, Age age, boolean locks) {
+  Attempt(Host host, Calls calls, AttemptId id, Age age, Locking locking) {
     this.host = host;
     this.calls = calls;
     this.id = id;
     this.age = age;
-    this.locks = locks;
+    this.locking = locking;
+    lag = new TimeLag(host::clockMs);
     owners = host.shards().owners();
   }
 
@@ -142,18 +151,61 @@ public final class Attempt {
     return channel.add(step.build(), trial);
   }
 
-  /** Locks keys. The results tell whether the caller's watches of them are broken. */
+  /** Locks keys, and fixes no time. */
   public CompletableFuture<List<Result>> lock(Collection<DatabaseKey> keys, Caller caller) {
+    return lock(keys, Step.newBuilder().setCaller(caller).setInternal(true).build());
+  }
+
+  /** Locks keys, and returns whether the caller's watch of any is broken. */
+  public CompletableFuture<Boolean> checkWatches(Collection<DatabaseKey> keys, Caller caller) {
+    return lock(keys, Step.newBuilder().setCaller(caller).build())
+        .thenApply(all -> all.stream().anyMatch(Result::getWatchBroken));
+  }
+
+  private CompletableFuture<List<Result>> lock(Collection<DatabaseKey> keys, Step empty) {
     Map<String, Step.Builder> steps = new TreeMap<>();
     for (DatabaseKey key : keys) {
       steps
-          .computeIfAbsent(
-              ownerOf(RequestKeys.slotOf(key)), _ -> Step.newBuilder().setCaller(caller))
+          .computeIfAbsent(ownerOf(RequestKeys.slotOf(key)), _ -> empty.toBuilder())
           .addWatched(Messages.of(key));
     }
     List<CompletableFuture<Result>> results = new ArrayList<>();
     steps.forEach((shard, step) -> results.add(run(shard, step, false)));
     return all(results);
+  }
+
+  /** The slots of each shard when the attempt began. */
+  public Map<String, SlotSet> owners() {
+    return owners;
+  }
+
+  /** Keeps the message of a PUBLISH or SPUBLISH for the commit. Returns the command's reply. */
+  public byte[] publish(CommandSpec spec, Args args, int database) {
+    if (locking != Locking.EXCLUSIVE) {
+      throw Interruption.WRITES;
+    }
+    boolean sharded = !spec.keys().isEmpty();
+    if (sharded && database == 0 && !host.shards().serves(SlotHash.slotOf(args, 1))) {
+      if (!host.isExtended()) {
+        throw CommandError.CROSS_SLOT;
+      }
+      messages.addRemote(ownerOf(SlotHash.slotOf(args, 1)), args);
+    } else {
+      messages.addLocal(sharded, args);
+    }
+    hold(TransactionState.heapBytesOf(args));
+    return EncodedReply.header(':', host.hub().countReceivers(sharded, args.bytes(1)));
+  }
+
+  /** Discards what its commands have done, but keeps its locks. They may then run again at once. */
+  CompletableFuture<List<Result>> restart() {
+    Invariant.check(
+        state == AttemptState.EXECUTING && commands.isEmpty(),
+        "a restart of an attempt that is busy");
+    lag.restart();
+    messages.clear();
+    heldBytes = 0;
+    return all(channels.values().stream().map(Channel::restart).toList());
   }
 
   /** As {@link #run}, for a step whose failure would leave half a command. */

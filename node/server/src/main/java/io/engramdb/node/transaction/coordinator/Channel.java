@@ -3,6 +3,7 @@ package io.engramdb.node.transaction.coordinator;
 import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Timeouts;
 import io.engramdb.node.transaction.v1.Execute;
@@ -20,7 +21,11 @@ final class Channel {
   private static final long CALL_TIMEOUT_MS = 3 * Timeouts.CALL_WAIT_MS;
   private static final long KEEP_MS = 500;
 
-  private record Pending(Step step, boolean trial, CompletableFuture<Result> result) {}
+  private record Pending(Step step, boolean trial, CompletableFuture<Result> result) {
+    boolean travelsWith(Pending other) {
+      return trial == other.trial && step.hasListing() == other.step.hasListing();
+    }
+  }
 
   final String shard;
 
@@ -31,6 +36,7 @@ final class Channel {
   private boolean wrote;
   private long sequence;
   private boolean busy;
+  private boolean restarts;
   private long sentMs;
 
   Channel(Host host, Attempt attempt, String shard) {
@@ -44,6 +50,12 @@ final class Channel {
     queue.add(pending);
     sendSoon();
     return pending.result();
+  }
+
+  /** Empties the draft before any further step, also if none follows. */
+  CompletableFuture<Result> restart() {
+    restarts = true;
+    return add(Step.newBuilder().setInternal(true).build(), false);
   }
 
   long ticket() {
@@ -69,7 +81,7 @@ final class Channel {
   }
 
   private List<Pending> nextSteps() {
-    return queue.stream().takeWhile(each -> each.trial() == queue.getFirst().trial()).toList();
+    return queue.stream().takeWhile(queue.getFirst()::travelsWith).toList();
   }
 
   private void send(List<Pending> steps, long sinceMs) {
@@ -80,7 +92,9 @@ final class Channel {
         Execute.newBuilder()
             .setSequence(++sequence)
             .setAge(attempt.age)
-            .setLocks(attempt.locks)
+            .setLocks(attempt.locking != Locking.NONE)
+            .setShares(attempt.locking == Locking.SHARED)
+            .setRestarts(restarts)
             .setTrial(steps.getFirst().trial());
     steps.forEach(each -> execute.addSteps(each.step()));
     Request request = request(Kind.EXECUTE).setExecute(execute).build();
@@ -105,7 +119,10 @@ final class Channel {
     }
     ticket = reply.getTicket();
     switch (reply.getStatus()) {
-      case OK -> complete(steps, reply);
+      case OK -> {
+        attempt.lag.answered(shard, sinceMs, sentMs, reply);
+        complete(steps, reply);
+      }
       case WAITING -> {
         if (host.clockMs() - sinceMs < Timeouts.LOCK_WAIT_MS) {
           send(steps, sinceMs);
@@ -121,6 +138,7 @@ final class Channel {
 
   private void complete(List<Pending> steps, Reply reply) {
     wrote = reply.getWrote();
+    restarts = false;
     busy = false;
     steps.forEach(_ -> queue.removeFirst());
     for (int i = 0; i < steps.size(); i++) {

@@ -4,6 +4,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ public final class Coordinator {
 
   private static final long BATCH_WAIT_MS = 25;
 
+  /** For this long after a read without locks has failed, reads take shared locks at once. */
+  private static final long CONTENDED_MS = 250;
+
   public final Decisions decisions;
   public final TransactionStats stats = new TransactionStats();
 
@@ -47,6 +51,7 @@ public final class Coordinator {
   private final List<Job<?>> batch = new ArrayList<>();
   private boolean batchScheduled;
   private long lastNumber;
+  private long contendedUntilMs = Long.MIN_VALUE;
 
   public Coordinator(Host host, Calls calls, Decisions decisions, RandomGenerator random) {
     this.host = host;
@@ -79,10 +84,19 @@ public final class Coordinator {
         .build();
   }
 
-  Attempt newAttempt(Age age, boolean locks) {
-    Attempt attempt = new Attempt(host, calls, newId(), age, locks);
+  Attempt newAttempt(Age age, Locking locking) {
+    Attempt attempt = new Attempt(host, calls, newId(), age, locking);
     decisions.begin(attempt);
     return attempt;
+  }
+
+  /** How a read makes its first attempt. */
+  Locking lockingOfReads() {
+    return host.clockMs() < contendedUntilMs && host.isExtended() ? Locking.SHARED : Locking.NONE;
+  }
+
+  void readConflicted() {
+    contendedUntilMs = host.clockMs() + CONTENDED_MS;
   }
 
   /** Starts the job in a later task. */

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.LocalDraft;
+import io.engramdb.node.transaction.common.MessageOrder;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.records.TransactionRecords;
@@ -45,6 +46,7 @@ public final class Decisions {
   private final Calls calls;
   private final LocalDraft local;
   private final TransactionLog log;
+  private final MessageOrder messageOrder;
   private final TransactionRecords records;
 
   /** The attempts that may still be decided, and the decisions that are being delivered. */
@@ -56,10 +58,15 @@ public final class Decisions {
   private final Map<String, Long> appliedAt = new TreeMap<>();
   private long forgetAtMs;
 
+  /** The decisions that no participant may learn until their messages have arrived. */
+  private final Set<AttemptId> publishing = new HashSet<>();
+
   /** The participants that have yet to confirm each decision that is being delivered. */
   private final Map<AttemptId, Set<String>> unconfirmed = new HashMap<>();
 
-  public Decisions(Host host, Calls calls, LocalDraft local, TransactionLog log) {
+  public Decisions(
+      Host host, Calls calls, LocalDraft local, TransactionLog log, MessageOrder messageOrder) {
+    this.messageOrder = messageOrder;
     this.host = host;
     this.calls = calls;
     this.local = local;
@@ -97,7 +104,7 @@ public final class Decisions {
     List<Channel> all = List.copyOf(attempt.channels());
     Invariant.check(all.stream().allMatch(Channel::isIdle), "a vote before all steps have run");
     List<Channel> others = all.stream().filter(channel -> !isOwn(channel)).toList();
-    if (all.stream().noneMatch(Channel::wrote)) {
+    if (all.stream().noneMatch(Channel::wrote) && attempt.messages.isEmpty()) {
       afterAll(attempt, all, Kind.CONFIRM, _ -> end(attempt, AttemptState.CONFIRMED));
     } else if (delegates && all.size() == 1 && others.size() == 1) {
       attempt.enter(AttemptState.DELEGATED);
@@ -121,7 +128,15 @@ public final class Decisions {
       Attempt attempt, List<Channel> channels, Kind kind, Consumer<List<Reply>> next) {
     boolean shared = channels.size() > 1;
     List<CompletableFuture<Reply>> replies =
-        channels.stream().map(each -> call(each, each.request(kind).setShared(shared))).toList();
+        channels.stream()
+            .map(
+                each ->
+                    call(
+                        each,
+                        each.request(kind)
+                            .setShared(shared)
+                            .setPublishes(!attempt.messages.isEmpty())))
+            .toList();
     for (CompletableFuture<Reply> each : replies) {
       host.whenDone(each, reply -> countVote(attempt, reply), attempt::fail);
     }
@@ -165,6 +180,10 @@ public final class Decisions {
   private void decide(Attempt attempt, List<Channel> others, List<Reply> votes, Runnable decided) {
     Writes own = ownWrites(attempt);
     Change.Builder change = others.isEmpty() ? null : decisionOf(attempt.id, others, votes);
+    if (change == null && own != null && own.getEffectsCount() == 0) {
+      // It has only published. Its messages need a record, which changes nothing.
+      change = Change.newBuilder().addForgotten(attempt.id);
+    }
     if (own == null
         || !mayDecide()
         || host.shard().epoch() != attempt.id.getEpoch()
@@ -173,9 +192,15 @@ public final class Decisions {
       return;
     }
     attempt.enter(AttemptState.DECIDED);
+    if (!attempt.messages.isEmpty()) {
+      publishing.add(attempt.id);
+      attempt.messages.decided(host);
+    }
     List<String> participants = others.stream().map(channel -> channel.shard).toList();
     host.after(
-        log.committed().thenCompose(index -> deliver(attempt.id, participants, index)),
+        log.committed()
+            .thenCompose(index -> attempt.messages.committed(messageOrder, participants, index))
+            .thenCompose(index -> deliver(attempt.id, participants, index)),
         delivered -> attempt.enter(delivered ? AttemptState.COMMITTED : AttemptState.IN_DOUBT),
         _ -> end(attempt, AttemptState.IN_DOUBT));
     decided.run();
@@ -204,6 +229,7 @@ public final class Decisions {
 
   /** Has every participant apply a decision, if it has an index. Returns whether all have. */
   private CompletableFuture<Boolean> deliver(AttemptId id, List<String> participants, long index) {
+    publishing.remove(id);
     if (index == TransactionLog.UNKNOWN || participants.isEmpty()) {
       running.remove(id);
       return CompletableFuture.completedFuture(index != TransactionLog.UNKNOWN);
@@ -290,7 +316,9 @@ public final class Decisions {
   /** Answers a participant: OK if the attempt has committed, and LOST if it never will. */
   public CompletableFuture<Reply> outcomeOf(AttemptId id) {
     if (records.decisions().containsKey(id)) {
-      return log.confirmed().thenApply(Messages::confirmation);
+      return publishing.contains(id)
+          ? CompletableFuture.completedFuture(Messages.reply(Status.UNKNOWN))
+          : log.confirmed().thenApply(Messages::confirmation);
     }
     boolean unknown =
         !host.isLeading() || running.contains(id) || id.getEpoch() > host.shard().epoch();

@@ -7,6 +7,7 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Locking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Group {
 
-  private static final int READS_WITHOUT_LOCKS = 2;
   private static final long MAX_PAUSE_MS = 50;
+
+  /** A read that has met no conflict of its own keeps writers waiting for at most so long. */
+  private static final long MAX_EAGER_LOCK_MS = 100;
 
   /** A slower group may wait for something that concerns only one of its jobs. */
   private static final long DISBAND_AFTER_MS = 500;
@@ -44,6 +47,8 @@ final class Group {
   private final Coordinator coordinator;
   private @Nullable Attempt attempt;
   private List<Runnable> deliveries = List.of();
+  private Locking locking;
+  private boolean metSilentShard;
   private int failures;
   private long patientSinceMs;
 
@@ -57,6 +62,13 @@ final class Group {
     patientSinceMs = host.clockMs();
     this.coordinator = coordinator;
     this.jobs = new ArrayList<>(jobs);
+    Job<?> first = jobs.getFirst();
+    if (first.mode != Job.Mode.READ) {
+      locking = Locking.EXCLUSIVE;
+    } else {
+      // A script may hold its locks for long, so it always tries without them first.
+      locking = first.scripts > 0 ? Locking.NONE : coordinator.lockingOfReads();
+    }
   }
 
   long heldBytes() {
@@ -85,7 +97,7 @@ final class Group {
     }
     jobs.stream()
         .filter(this::isOverdue)
-        .forEach(job -> job.result.completeExceptionally(TIMED_OUT));
+        .forEach(job -> job.result.completeExceptionally(timeoutError()));
     jobs.removeIf(job -> job.result.isDone());
     if (jobs.isEmpty()) {
       coordinator.ended(this);
@@ -98,6 +110,16 @@ final class Group {
     } else {
       fail(Interruption.NOT_RUN);
     }
+  }
+
+  private CommandError timeoutError() {
+    return metSilentShard
+        ? TIMED_OUT
+        : new CommandError(
+            "CLUSTERDOWN",
+            "The transaction was not decided within endpoint-timeout-ms ("
+                + host.timeoutMs().getAsLong()
+                + ")");
   }
 
   private boolean isSlow() {
@@ -152,6 +174,7 @@ final class Group {
   /** Lets the jobs that do not need a silent shard go ahead, here and among the followers. */
   private void standAside(Channel silent) {
     absent = silent;
+    metSilentShard = true;
     renewPatience();
     SlotSet slots = slotsOf(silent);
     List<Job<?>> unaffected =
@@ -166,18 +189,31 @@ final class Group {
   }
 
   private void run() {
-    Job<?> first = jobs.getFirst();
-    boolean locks = first.mode != Job.Mode.READ || failures >= READS_WITHOUT_LOCKS;
-    Attempt current = coordinator.newAttempt(first.age, locks);
+    Attempt current = coordinator.newAttempt(jobs.getFirst().age, locking);
     attempt = current;
     tickedMs = host.clockMs();
     host.after(
         current.outcome(),
         _ -> committed(current),
         reason -> Faults.guard(() -> failed(current, reason), this::fail));
-    List<CompletableFuture<Runnable>> results = new ArrayList<>();
-    jobs.forEach(job -> results.add(job.runIn(current)));
-    host.after(Attempt.all(results), all -> commit(current, all), current::fail);
+    host.after(runJobs(current), all -> executed(current, all), current::fail);
+  }
+
+  private CompletableFuture<List<Runnable>> runJobs(Attempt current) {
+    return Attempt.all(jobs.stream().map(job -> job.runIn(current)).toList());
+  }
+
+  private void executed(Attempt current, List<Runnable> all) {
+    if (current.isOver() || !current.lag.isTooLong() || !host.isExtended()) {
+      commit(current, all);
+      return;
+    }
+    coordinator.stats.restarts++;
+    renewPatience();
+    host.after(
+        current.restart().thenCombine(runJobs(current), (_, again) -> again),
+        again -> executed(current, again),
+        current::fail);
   }
 
   private void commit(Attempt current, List<Runnable> all) {
@@ -210,7 +246,10 @@ final class Group {
     if (silent != null) {
       standAside(silent);
     }
+    chooseLocking(failure, silent != null);
     if (failure.equals(Interruption.RETRY)
+        || failure.equals(Interruption.WRITES)
+        || failure.equals(Interruption.UNLOCK)
         || failure.equals(TIMED_OUT)
         || (failure.equals(KeyLocks.LOCKED) && isPaused())) {
       coordinator.stats.retries++;
@@ -222,6 +261,17 @@ final class Group {
       disband();
     } else {
       fail(failure);
+    }
+  }
+
+  private void chooseLocking(RuntimeException failure, boolean wasUnanswered) {
+    if (failure.equals(Interruption.WRITES)) {
+      locking = Locking.EXCLUSIVE;
+    } else if (failure.equals(Interruption.UNLOCK)) {
+      locking = Locking.NONE;
+    } else if (failure.equals(Interruption.RETRY) && locking == Locking.NONE && !wasUnanswered) {
+      locking = Locking.SHARED;
+      coordinator.readConflicted();
     }
   }
 
@@ -245,6 +295,10 @@ final class Group {
           .forEach(job -> job.result.completeExceptionally(Interruption.UNKNOWN));
     } else if (jobs.stream().anyMatch(this::isOverdue)) {
       current.fail(TIMED_OUT);
+    } else if (locking == Locking.SHARED
+        && failures == 0
+        && host.clockMs() - patientSinceMs > MAX_EAGER_LOCK_MS) {
+      current.fail(Interruption.UNLOCK);
     } else if (isSlow() && jobs.size() > 1 && current.state() == AttemptState.EXECUTING) {
       current.fail(Interruption.DISBAND);
     } else {

@@ -8,6 +8,12 @@ public final class Interruption extends RuntimeException implements Faults.Expec
   /** The attempt has written nothing, and another may succeed. */
   public static final Interruption RETRY = new Interruption("retry");
 
+  /** As {@link #RETRY}, for a request that was taken for a read and needs exclusive locks. */
+  public static final Interruption WRITES = new Interruption("writes");
+
+  /** As {@link #RETRY}, for a slow read that should wait without its locks. */
+  static final Interruption UNLOCK = new Interruption("unlock");
+
   /** The request has written nothing, and this node cannot coordinate it. */
   public static final Interruption NOT_RUN = new Interruption("not run");
 

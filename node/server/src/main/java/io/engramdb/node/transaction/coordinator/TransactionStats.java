@@ -18,6 +18,7 @@ public final class TransactionStats {
   }
 
   long retries;
+  long restarts;
 
   private long requests;
   private long commits;
@@ -48,6 +49,7 @@ public final class TransactionStats {
     sink.counter("requests", "Requests across shards that this node has completed", requests);
     sink.counter("commits", "Commits of those requests; a group shares one", commits);
     sink.counter("retries", "Attempts that were aborted and made again", retries);
+    sink.counter("restarts", "Attempts that ran again with their locks after a wait", restarts);
     for (Failure kind : Failure.values()) {
       long count = failures.getOrDefault(kind, 0L);
       sink.of("error", kind.name().toLowerCase(Locale.ROOT))
@@ -59,6 +61,7 @@ public final class TransactionStats {
     requests = 0;
     commits = 0;
     retries = 0;
+    restarts = 0;
     failures.clear();
   }
 }

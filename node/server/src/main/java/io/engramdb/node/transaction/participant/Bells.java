@@ -11,6 +11,7 @@ import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -132,7 +133,8 @@ public final class Bells implements KeyChangeListener {
     try {
       shard.beginTurn();
       runner.expire(key);
-      Draft trial = new Draft(AttemptId.getDefaultInstance(), 0, Age.getDefaultInstance(), false);
+      Draft trial =
+          new Draft(AttemptId.getDefaultInstance(), 0, Age.getDefaultInstance(), Locking.NONE);
       DraftCall call = new DraftCall(List.of(probe), true, shard.commandTable(), 0);
       return runner.run(trial, call).getFirst().hasWait();
     } catch (CommandError | ColdReadException failure) {

@@ -1,15 +1,20 @@
 package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Listing;
 import io.engramdb.node.transaction.v1.Writes;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -37,8 +42,7 @@ final class Draft {
   final long ticket;
   final Age age;
 
-  /** Whether it locks its keys. Otherwise it only reads them. */
-  final boolean locks;
+  final Locking locking;
 
   final Set<DatabaseKey> keys = new LinkedHashSet<>();
   final Map<DatabaseKey, Changed> changed = new HashMap<>();
@@ -54,6 +58,15 @@ final class Draft {
   /** The shard time of all its commands; 0 before the first. */
   long timeMs;
 
+  /** Whether a command has read the clock, or used a key that expires. */
+  boolean dependsOnTime;
+
+  /** It holds a shared lock on all keys of these. */
+  final Map<Listing, ListedKeys> listings = new LinkedHashMap<>();
+
+  /** The shard's slots when it last listed keys; null before that. */
+  @Nullable SlotSet listedSlots;
+
   /** The newest record that has changed one of its keys. */
   long newestSeen;
 
@@ -62,11 +75,30 @@ final class Draft {
   private long usedMs;
   private @Nullable DraftCall call;
 
-  Draft(AttemptId id, long ticket, Age age, boolean locks) {
+  Draft(AttemptId id, long ticket, Age age, Locking locking) {
     this.id = id;
     this.ticket = ticket;
     this.age = age;
-    this.locks = locks;
+    this.locking = locking;
+  }
+
+  boolean locks() {
+    return locking != Locking.NONE;
+  }
+
+  boolean sharesLocks() {
+    return locking == Locking.SHARED || !listings.isEmpty();
+  }
+
+  /** Forgets all that its commands have done and seen. It keeps its keys. */
+  void restart() {
+    changed.clear();
+    touched.clear();
+    writes.clear();
+    writtenBytes = 0;
+    growthBytes = 0;
+    timeMs = 0;
+    dependsOnTime = false;
   }
 
   boolean isSealed() {

@@ -2,9 +2,11 @@ package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.RequestKeys;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.TrackingState;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
@@ -25,7 +27,9 @@ import io.engramdb.node.transaction.v1.Event;
 import io.engramdb.node.transaction.v1.Result;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +52,22 @@ final class DraftRunner {
     live = StepRunner.live(shard);
   }
 
-  /** Removes what has expired of a key, as a command's look-up would. That drops its drafts. */
+  /** Removes what has expired of a key, as a command's look-up would. */
   void expire(DatabaseKey key) {
-    KeyInspector keys = new KeyInspector(shard.keyspaces().database(key.database()));
-    Entry entry = keys.find(key.name().array());
-    if (entry != null && Math.min(keys.keyDueMs(entry), keys.fieldDueMs(entry)) <= shard.nowMs()) {
+    if (isDue(shard, key, shard.nowMs())) {
       shard.expireKeys(key.database(), List.of(key.name()));
     }
+  }
+
+  /** Whether the live key, or one of its fields, has expired at that time. */
+  static boolean isDue(Shard shard, DatabaseKey key, long timeMs) {
+    Keyspace database = shard.keyspaces().database(key.database());
+    if (database.nextExpiryMs() > timeMs) {
+      return false;
+    }
+    KeyInspector keys = new KeyInspector(database);
+    Entry entry = keys.find(key.name().array());
+    return entry != null && Math.min(keys.keyDueMs(entry), keys.fieldDueMs(entry)) <= timeMs;
   }
 
   /** Adds the keys to which the call's values refer. Returns whether there are new ones. */
@@ -91,11 +104,40 @@ final class DraftRunner {
 
   /** Returns the results. After an exception, the draft is unusable. */
   List<Result> run(Draft draft, DraftCall call) {
-    draft.timeMs = draft.timeMs == 0 ? shard.nowMs() : draft.timeMs;
+    if (draft.timeMs == 0 && !call.parts.stream().allMatch(DraftRunner::onlyLocks)) {
+      draft.timeMs = shard.nowMs();
+    }
     for (DatabaseKey key : call.keys) {
       draft.newestSeen = Math.max(draft.newestSeen, live.newestChangeOf(key));
+      draft.dependsOnTime = draft.dependsOnTime || isDue(shard, key, Long.MAX_VALUE - 1);
+    }
+    if (call.parts.getFirst().step().hasListing()) {
+      return scratch.use(() -> call.parts.stream().map(part -> list(draft, part)).toList());
     }
     return scratch.use(() -> runSteps(draft, call));
+  }
+
+  private static boolean onlyLocks(DraftCall.Part part) {
+    return part.spec() == null && part.step().getInternal();
+  }
+
+  private Result list(Draft draft, DraftCall.Part part) {
+    StepRunner.Setting setting = setting(part, draft);
+    Function<Args, byte[]> read =
+        args ->
+            scratch
+                .runOn(
+                    live, Objects.requireNonNull(shard.commandTable().resolve(args)), args, setting)
+                .reply();
+    try {
+      byte[] reply = new DraftListing(shard, draft, part, read).run();
+      return Result.newBuilder().setReply(Messages.wrap(reply)).setEpoch(shard.epoch()).build();
+    } finally {
+      // A listing removes the expired keys that it meets (R5). This ends their batch.
+      shard.expireKeys(part.database(), List.of());
+      draft.newestSeen = shard.position().sequence();
+      draft.listedSlots = shard.keyspaces().ownedSlots();
+    }
   }
 
   private List<Result> runSteps(Draft draft, DraftCall call) {
@@ -178,13 +220,25 @@ final class DraftRunner {
     List<Command> effects = scratch.effects.take();
     if (!call.trial) {
       draft.growthBytes += shard.memory().grownBytes() - grownBytes;
-      record(draft, effects, eventsOf(part));
+      draft.dependsOnTime |= scratch.hasReadClock();
+      record(draft, withNoLoopClient(effects, part.step().getCaller()), eventsOf(part));
       if (!part.step().getInternal()) {
         scratch.countLookups();
       }
     }
     scratch.events.clear();
     return resultOf(output, draft).toBuilder().setWrote(!call.trial && !effects.isEmpty()).build();
+  }
+
+  /** Names the client in its effects if it wants no invalidation for them. */
+  private List<Command> withNoLoopClient(List<Command> effects, Caller caller) {
+    ConnectedClient session = host.clients().apply(caller.getClient());
+    TrackingState tracking = session == null ? null : session.state().tracking;
+    return tracking != null && tracking.noLoop && host.isExtended()
+        ? effects.stream()
+            .map(each -> each.toBuilder().setNoLoopClient(caller.getClient()).build())
+            .toList()
+        : effects;
   }
 
   private List<Event> eventsOf(DraftCall.Part part) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.participant;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -8,11 +9,11 @@ import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardTier;
 import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.LocalDraft;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Scratch;
 import io.engramdb.node.transaction.common.Timeouts;
@@ -32,10 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A participant's first phase: takes the locks that a call needs, and runs it on its draft. An
- * older transaction drops a younger one's draft, and a younger one waits, so none can deadlock.
- */
+/** A participant's first phase: takes the locks that a call needs, and runs it on its draft. */
 public final class Drafts implements LocalDraft {
 
   /** A pause ends before the requests that it holds give up. */
@@ -54,12 +52,10 @@ public final class Drafts implements LocalDraft {
   private final TransactionRecords records;
   private final RandomGenerator tickets;
   private final Set<Draft> waiting = new TreeSet<>(Draft.OLDEST_FIRST);
-  private boolean wakeScheduled;
+  private final LockRules rules;
+  private final LockHandover handover;
   private boolean pollScheduled;
   private long pausedUntilMs = Long.MIN_VALUE;
-
-  /** Tasks that will let waiting calls try again. Until then, new calls wait too. */
-  private int grantsScheduled;
 
   public Drafts(Host host, Scratch scratch, LockedKeys.SpanTest spanTest, RandomGenerator tickets) {
     this.host = host;
@@ -69,6 +65,8 @@ public final class Drafts implements LocalDraft {
     table = new LockTable(host, this::released);
     lockedKeys = new LockedKeys(host, table, spanTest);
     runner = new DraftRunner(host, scratch, table);
+    rules = new LockRules(host, table, lockedKeys);
+    handover = new LockHandover(host.scheduler(), lockedKeys::resumeWaiting, this::grant);
   }
 
   public int waitingCount() {
@@ -89,7 +87,7 @@ public final class Drafts implements LocalDraft {
     Draft draft = table.find(request.getId());
     if (draft == null && request.getTicket() == 0 && takesPart()) {
       draft =
-          new Draft(request.getId(), tickets.nextLong() | 1, execute.getAge(), execute.getLocks());
+          new Draft(request.getId(), tickets.nextLong() | 1, execute.getAge(), Locking.of(execute));
       table.open(draft);
     }
     if (draft == null
@@ -108,8 +106,11 @@ public final class Drafts implements LocalDraft {
       return CompletableFuture.completedFuture(Messages.refusal(unknown));
     }
     draft.beginCall(call);
+    if (execute.getRestarts()) {
+      table.restart(draft);
+    }
     waiting.add(draft);
-    if (grantsScheduled == 0) {
+    if (!handover.isRunning()) {
       advance(draft);
     }
     return call.reply;
@@ -133,6 +134,8 @@ public final class Drafts implements LocalDraft {
         takesPart()
             && !paused
             && servesAll(draft.keys)
+            && (draft.listedSlots == null
+                || draft.listedSlots.minus(shard.keyspaces().ownedSlots()).isEmpty())
             && draft.keys.stream().noneMatch(records::isPrepared);
     return valid ? draft : null;
   }
@@ -165,16 +168,14 @@ public final class Drafts implements LocalDraft {
       waiting.remove(draft);
       return;
     }
-    if (call.blocker != null && isTaken(draft, call.blocker)) {
+    if (call.blocker != null && rules.isTaken(draft, call.blocker)) {
       return;
     }
     try {
-      if (!takesPart() || !servesAll(call.keys) || !hasSessions(call)) {
+      if (!takesPart() || !servesAll(call.keys) || !servesListings(call) || !hasSessions(call)) {
         table.close(draft);
       } else if (isReady(draft, call)) {
-        List<Result> results = runner.run(draft, call);
-        Reply.Builder reply = Reply.newBuilder().setStatus(Status.OK).addAllResults(results);
-        answer(draft, call, reply.setWrote(draft.writes.getEffectsCount() > 0));
+        run(draft, call);
       }
     } catch (RuntimeException failure) {
       answer(draft, call, replyTo(failure).toBuilder());
@@ -183,6 +184,35 @@ public final class Drafts implements LocalDraft {
     if (draft.isClosed()) {
       waiting.remove(draft);
     }
+  }
+
+  private void run(Draft draft, DraftCall call) {
+    long startMs = host.clockMs();
+    List<Result> results = runner.run(draft, call);
+    boolean wrote = draft.writes.getEffectsCount() > 0;
+    Invariant.check(!wrote || draft.locking == Locking.EXCLUSIVE, "a write without its lock");
+    answer(
+        draft,
+        call,
+        Reply.newBuilder()
+            .setStatus(Status.OK)
+            .addAllResults(results)
+            .setWrote(wrote)
+            .setWaitedMs((int) (startMs - call.arrivedMs))
+            .setRanMs((int) (host.clockMs() - startMs))
+            .setHasTime(draft.timeMs != 0)
+            .setDependsOnTime(draft.dependsOnTime));
+  }
+
+  /** The listings of all shards together must cover each slot once. */
+  private boolean servesListings(DraftCall call) {
+    for (DraftCall.Part part : call.parts) {
+      if (part.step().hasListing()
+          && !part.step().getSlots().equals(shard.keyspaces().ownedSlots().toString())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Reply replyTo(RuntimeException failure) {
@@ -225,7 +255,7 @@ public final class Drafts implements LocalDraft {
     }
     shard.beginTurn();
     do {
-      if (!lockAll(draft, call) || awaitsValues(draft, call)) {
+      if (!rules.lockAll(draft, call) || awaitsValues(draft, call)) {
         return false;
       }
     } while (runner.followLinks(draft, call));
@@ -255,34 +285,8 @@ public final class Drafts implements LocalDraft {
         }
       }
     }
-    return !draft.locks
+    return draft.locking != Locking.EXCLUSIVE
         || call.keys.stream().noneMatch(key -> shard.heldKeys().holds(key.database(), key.name()));
-  }
-
-  private boolean lockAll(Draft draft, DraftCall call) {
-    if (draft.locks && draft.keys.isEmpty() && call.keys.stream().anyMatch(lockedKeys::isFenced)) {
-      return false;
-    }
-    for (DatabaseKey key : call.keys) {
-      runner.expire(key);
-      if (draft.isClosed() || isTaken(draft, key)) {
-        call.blocker = key;
-        return false;
-      }
-      Draft holder = draft.locks ? table.holderOf(key) : null;
-      if (holder != null && !holder.equals(draft)) {
-        table.close(holder);
-      }
-      table.add(draft, key);
-    }
-    return true;
-  }
-
-  /** Whether the draft must wait for the key. A younger holder does not count. */
-  private boolean isTaken(Draft draft, DatabaseKey key) {
-    Draft holder = draft.locks ? table.holderOf(key) : null;
-    return records.isPrepared(key)
-        || (holder != null && (holder.isSealed() || Draft.OLDEST_FIRST.compare(holder, draft) < 0));
   }
 
   private boolean awaitsValues(Draft draft, DraftCall call) {
@@ -303,24 +307,12 @@ public final class Drafts implements LocalDraft {
   public void released() {
     if (waiting.isEmpty() && shard.heldKeys().waitingCount() == 0) {
       lockedKeys.resumeWaiting();
-      return;
+    } else {
+      handover.start();
     }
-    if (wakeScheduled) {
-      return;
-    }
-    wakeScheduled = true;
-    grantsScheduled++;
-    ShardScheduler scheduler = host.scheduler();
-    scheduler.execute(
-        () -> {
-          wakeScheduled = false;
-          lockedKeys.resumeWaiting();
-          scheduler.execute(() -> scheduler.execute(this::grant));
-        });
   }
 
   private void grant() {
-    grantsScheduled--;
     List.copyOf(waiting).forEach(this::advance);
   }
 

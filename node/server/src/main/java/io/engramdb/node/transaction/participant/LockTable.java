@@ -1,40 +1,43 @@
 package io.engramdb.node.transaction.participant;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.v1.AttemptId;
+import io.engramdb.node.transaction.v1.Listing;
 import io.engramdb.node.transaction.v1.Reply.Status;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The drafts of a primary and the keys that they hold. A change of such a key by anybody else, such
- * as expiry or eviction, drops the draft.
+ * The drafts of a primary and the keys that they hold. A locked key neither expires nor is evicted.
+ * Any change of a key by somebody else drops its drafts.
  */
 public final class LockTable implements KeyChangeListener {
   private static final int KEY_BYTES = 192;
 
-  private static final class Lock {
-    private @Nullable Draft holder;
-
-    /** The drafts that have read the key without locking it. */
-    private final List<Draft> readers = new ArrayList<>(0);
-  }
-
   private final Host host;
   private final Runnable released;
   private final Map<AttemptId, Draft> drafts = new LinkedHashMap<>();
-  private final Map<DatabaseKey, Lock> locks = new HashMap<>();
+
+  /** The drafts that have used each key, with or without a lock. */
+  private final Map<DatabaseKey, List<Draft>> users = new HashMap<>();
+
+  private final Set<Draft> listers = new LinkedHashSet<>();
   private long heapBytes;
   private int lockingDrafts;
   private boolean subscribed;
@@ -54,8 +57,8 @@ public final class LockTable implements KeyChangeListener {
   }
 
   void open(Draft draft) {
-    drafts.put(draft.id, draft);
-    lockingDrafts += draft.locks ? 1 : 0;
+    Invariant.check(drafts.put(draft.id, draft) == null, "an attempt has two drafts on one shard");
+    lockingDrafts += draft.locks() ? 1 : 0;
     if (!subscribed) {
       subscribed = true;
       host.shard().changes().subscribe(this);
@@ -64,6 +67,8 @@ public final class LockTable implements KeyChangeListener {
 
   /** Stops listening, so that other commands pay nothing. Only without drafts. */
   public void rest() {
+    Invariant.check(
+        users.isEmpty() && listers.isEmpty() && heapBytes == 0, "a lock has outlived its draft");
     subscribed = false;
     host.shard().changes().unsubscribe(this);
   }
@@ -72,22 +77,99 @@ public final class LockTable implements KeyChangeListener {
     return lockingDrafts > 0;
   }
 
-  @Nullable Draft holderOf(DatabaseKey key) {
-    Lock lock = locks.get(key);
-    return lock == null ? null : lock.holder;
+  /** Whether a draft has locked the key by its name. */
+  public boolean isLocked(DatabaseKey key) {
+    return hasHolders() && usersOf(key).stream().anyMatch(Draft::locks);
   }
 
-  /** Gives the draft a key, which no other may hold if the draft locks. */
-  void add(Draft draft, DatabaseKey key) {
-    if (draft.keys.add(key)) {
-      Lock lock = locks.computeIfAbsent(key, _ -> new Lock());
-      if (draft.locks) {
-        lock.holder = draft;
-      } else {
-        lock.readers.add(draft);
+  private List<Draft> usersOf(DatabaseKey key) {
+    return users.getOrDefault(key, List.of());
+  }
+
+  /** The draft that has locked the key exclusively. It is the first of the key's users. */
+  @Nullable Draft holderOf(DatabaseKey key) {
+    return holderAmong(usersOf(key));
+  }
+
+  private static @Nullable Draft holderAmong(List<Draft> users) {
+    return !users.isEmpty() && users.getFirst().locking == Locking.EXCLUSIVE
+        ? users.getFirst()
+        : null;
+  }
+
+  /** The drafts that have locked the key by its name, in any mode. */
+  List<Draft> lockersOf(DatabaseKey key) {
+    List<Draft> found = new ArrayList<>();
+    for (Draft user : usersOf(key)) {
+      if (user.locks()) {
+        found.add(user);
       }
-      charge(draft, KEY_BYTES + key.name().length());
     }
+    return found;
+  }
+
+  /** The drafts for which a write of the key must wait, also because they have listed it. */
+  List<Draft> blockersOf(DatabaseKey key) {
+    List<Draft> found = lockersOf(key);
+    for (Draft lister : listers) {
+      if (lister.listings.values().stream().anyMatch(listed -> listed.contains(key))) {
+        found.add(lister);
+      }
+    }
+    return found;
+  }
+
+  /** The drafts that have locked one of these keys exclusively. */
+  List<Draft> holdersAmong(ListedKeys listed) {
+    return drafts.values().stream()
+        .filter(
+            draft ->
+                draft.locking == Locking.EXCLUSIVE
+                    && draft.keys.stream().anyMatch(listed::contains))
+        .toList();
+  }
+
+  /** Gives the draft a key, on which no other may have a conflicting lock. */
+  void add(Draft draft, DatabaseKey key) {
+    Invariant.check(!draft.isClosed(), "a closed draft takes a key");
+    if (!draft.keys.add(key)) {
+      return;
+    }
+    List<Draft> others = users.computeIfAbsent(key, _ -> new ArrayList<>(2));
+    Invariant.check(!draft.locks() || holderAmong(others) == null, "a key is locked twice");
+    others.add(draft.locking == Locking.EXCLUSIVE ? 0 : others.size(), draft);
+    charge(draft, bytesOf(key));
+  }
+
+  private static long bytesOf(DatabaseKey key) {
+    return KEY_BYTES + key.name().length();
+  }
+
+  /** Takes a key from the draft, so that its expiry does not drop that. */
+  void remove(Draft draft, DatabaseKey key) {
+    if (draft.keys.remove(key)) {
+      forgetUser(key, draft);
+      charge(draft, -bytesOf(key));
+    }
+  }
+
+  private void forgetUser(DatabaseKey key, Draft draft) {
+    List<Draft> all = Objects.requireNonNull(users.get(key));
+    all.remove(draft);
+    if (all.isEmpty()) {
+      users.remove(key);
+    }
+  }
+
+  /** From now on, writers of these keys meet the draft. Earlier ones may still hold some. */
+  ListedKeys addListing(Draft draft, Listing listing) {
+    listers.add(draft);
+    return draft.listings.computeIfAbsent(
+        listing,
+        _ -> {
+          charge(draft, KEY_BYTES + listing.getSerializedSize());
+          return ListedKeys.of(listing);
+        });
   }
 
   void charge(Draft draft, long bytes) {
@@ -95,6 +177,11 @@ public final class LockTable implements KeyChangeListener {
       draft.heapBytes += bytes;
       heapBytes += bytes;
     }
+  }
+
+  void restart(Draft draft) {
+    draft.restart();
+    charge(draft, draft.keys.stream().mapToLong(LockTable::bytesOf).sum() - draft.heapBytes);
   }
 
   /** Removes a draft and its locks. A call that waits for it learns that it is lost. */
@@ -105,20 +192,15 @@ public final class LockTable implements KeyChangeListener {
     DraftCall call = draft.call();
     draft.close();
     drafts.remove(draft.id);
+    listers.remove(draft);
     heapBytes -= draft.heapBytes;
     for (DatabaseKey key : draft.keys) {
-      Lock lock = Objects.requireNonNull(locks.get(key));
-      lock.readers.remove(draft);
-      lock.holder = draft.locks ? null : lock.holder;
-      if (lock.holder == null && lock.readers.isEmpty()) {
-        locks.remove(key);
-      }
+      forgetUser(key, draft);
     }
-
     if (call != null) {
       host.scheduler().execute(() -> call.reply.complete(Messages.reply(Status.LOST)));
     }
-    if (draft.locks) {
+    if (draft.locks()) {
       lockingDrafts--;
       released.run();
     }
@@ -130,12 +212,8 @@ public final class LockTable implements KeyChangeListener {
 
   @Override
   public void changing(int database, Entry entry) {
-    Lock lock = locks.isEmpty() ? null : locks.get(DatabaseKey.of(database, entry));
-    if (lock != null) {
-      List.copyOf(lock.readers).forEach(this::close);
-      if (lock.holder != null) {
-        close(lock.holder);
-      }
+    if (!users.isEmpty()) {
+      List.copyOf(usersOf(DatabaseKey.of(database, entry))).forEach(this::close);
     }
   }
 
@@ -147,7 +225,10 @@ public final class LockTable implements KeyChangeListener {
   @Override
   public void changingAll(int database) {
     drafts.values().stream()
-        .filter(draft -> draft.keys.stream().anyMatch(key -> key.database() == database))
+        .filter(
+            draft ->
+                listers.contains(draft)
+                    || draft.keys.stream().anyMatch(key -> key.database() == database))
         .toList()
         .forEach(this::close);
   }

@@ -16,21 +16,26 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Timeouts;
+import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Decides which ordinary requests wait for transactions. A write waits for a locked key, and a read
- * only for a prepared one. A request that cannot name its keys waits until its slot has no prepared
- * key.
+ * only for one that is prepared or has yet to expire. A request that cannot name its keys waits
+ * until its slot has no prepared key.
  *
- * <p>So that a request for several keys does not starve, it keeps new drafts away from them. It
- * does so only while it waits for a transaction that needs no further lock, or both could deadlock.
+ * <p>So that a request does not starve, it keeps new drafts away from its keys. It does so only
+ * while it waits for older transactions, or for one that needs no further lock, or both could
+ * deadlock.
  */
 public final class LockedKeys implements KeyLocks {
 
@@ -40,6 +45,7 @@ public final class LockedKeys implements KeyLocks {
   private static final class Conflict {
     private final List<DatabaseKey> keys = new ArrayList<>(1);
     private final Set<Integer> slots = new HashSet<>(0);
+    private final List<Draft> blockers = new ArrayList<>(0);
     private boolean found;
     private boolean endsWithoutLocks;
 
@@ -66,6 +72,9 @@ public final class LockedKeys implements KeyLocks {
 
   private final Set<Integer> fencedSlots = new HashSet<>();
   private final Set<DatabaseKey> fencedKeys = new HashSet<>();
+
+  /** For each key of a client that waits for shared locks, the youngest draft in its way. */
+  private final Map<DatabaseKey, Draft> awaited = new HashMap<>();
 
   LockedKeys(Host host, LockTable table, SpanTest spanTest) {
     this.host = host;
@@ -100,6 +109,11 @@ public final class LockedKeys implements KeyLocks {
       return false;
     }
     fencedSlots.addAll(conflict.slots);
+    if (conflict.blockers.stream().anyMatch(Draft::sharesLocks)) {
+      Draft youngest = Collections.max(conflict.blockers, Draft.OLDEST_FIRST);
+      conflict.keys.forEach(
+          key -> awaited.merge(key, youngest, BinaryOperator.maxBy(Draft.OLDEST_FIRST)));
+    }
     if (conflict.endsWithoutLocks && conflict.keys.size() > 1) {
       fencedKeys.addAll(conflict.keys);
     }
@@ -171,12 +185,20 @@ public final class LockedKeys implements KeyLocks {
 
   private void examine(DatabaseKey key, boolean writes, Conflict conflict) {
     conflict.keys.add(key);
-    Draft holder = writes ? table.holderOf(key) : null;
-    if (records.isPrepared(key)) {
+    if (records.isPrepared(key) || (writes && records.isListed(key))) {
       conflict.add(true);
-    } else if (holder != null) {
-      conflict.add(holder.isSealed());
+    } else if (table.hasHolders() && (writes || isDue(key))) {
+      for (Draft holder : writes ? table.blockersOf(key) : table.lockersOf(key)) {
+        conflict.add(holder.isSealed());
+        conflict.blockers.add(holder);
+      }
     }
+  }
+
+  /** A read of such a key removes what has expired, and so is a write (R5). */
+  private boolean isDue(DatabaseKey key) {
+    host.shard().beginTurn();
+    return DraftRunner.isDue(host.shard(), key, host.shard().nowMs());
   }
 
   private static boolean usesUnnamedKeys(CommandSpec spec, Args args) {
@@ -205,14 +227,36 @@ public final class LockedKeys implements KeyLocks {
       return conflict.found;
     }
     List<Use> uses = RequestKeys.of(spec, args, client.database);
-    return uses.stream().anyMatch(use -> records.isPrepared(use.key()))
+    return uses.stream()
+            .anyMatch(
+                use ->
+                    records.isPrepared(use.key())
+                        || (spec.isWrite() && records.isListed(use.key())))
         || (usesUnnamedKeys(spec, args)
             && hasPreparedKeysIn(slotOfUnnamedKeys(spec, uses, client.database)));
   }
 
+  boolean hasFences() {
+    return !fencedSlots.isEmpty() || !fencedKeys.isEmpty() || !awaited.isEmpty();
+  }
+
+  /** Whether a draft that has no key yet must not list these. */
+  boolean isFenced(Draft draft, ListedKeys listed) {
+    return !fencedSlots.isEmpty()
+        || Stream.concat(fencedKeys.stream(), awaited.keySet().stream())
+            .anyMatch(key -> listed.contains(key) && isFenced(draft, key));
+  }
+
+  /** The draft would wait for the client, and so for its blockers. Wound-wait allows older ones. */
+  private boolean queuesBehindClient(Draft draft, DatabaseKey key) {
+    Draft blocker = awaited.get(key);
+    return blocker != null && Draft.OLDEST_FIRST.compare(blocker, draft) < 0;
+  }
+
   /** Whether a draft that has no key yet must not take this one. */
-  boolean isFenced(DatabaseKey key) {
-    return fencedKeys.contains(key)
+  boolean isFenced(Draft draft, DatabaseKey key) {
+    return queuesBehindClient(draft, key)
+        || fencedKeys.contains(key)
         || fencedSlots.contains(ALL_SLOTS)
         || (!fencedSlots.isEmpty() && fencedSlots.contains(RequestKeys.slotOf(key)));
   }
@@ -221,6 +265,7 @@ public final class LockedKeys implements KeyLocks {
   void resumeWaiting() {
     fencedSlots.clear();
     fencedKeys.clear();
+    awaited.clear();
     if (host.shard().heldKeys().waitingCount() > 0) {
       host.shard().resumeHeldSoon();
     }

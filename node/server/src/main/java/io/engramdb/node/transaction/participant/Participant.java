@@ -80,6 +80,7 @@ public final class Participant {
         Prepare.newBuilder()
             .setId(id)
             .setShared(shared)
+            .addAllListings(draft.listings.keySet())
             .setWrites(draft.writes)
             .setGrowthBytes(draft.growthBytes)
             .setTimeMs(shard.nowMs());

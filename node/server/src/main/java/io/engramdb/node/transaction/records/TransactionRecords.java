@@ -45,6 +45,7 @@ public final class TransactionRecords implements LoggedState {
   private final Map<String, Long> moves = new TreeMap<>();
   private final Set<DatabaseKey> keys = new HashSet<>();
   private final Map<Integer, Integer> keysBySlot = new HashMap<>();
+  private final Map<AttemptId, List<ListedKeys>> listings = new HashMap<>();
   private boolean joinsSlots;
   private long heapBytes;
   private Runnable listener = () -> {};
@@ -120,11 +121,21 @@ public final class TransactionRecords implements LoggedState {
   }
 
   public boolean isPrepared(DatabaseKey key) {
-    return keys.contains(key);
+    return !keys.isEmpty() && keys.contains(key);
+  }
+
+  /** Whether a prepared transaction has listed the key, so that nobody may write it. */
+  public boolean isListed(DatabaseKey key) {
+    return !listings.isEmpty()
+        && listings.values().stream().flatMap(List::stream).anyMatch(each -> each.contains(key));
+  }
+
+  public boolean hasPreparedKeysAmong(ListedKeys listed) {
+    return keys.stream().anyMatch(listed::contains);
   }
 
   public boolean hasPreparedKeysIn(int slot) {
-    return keysBySlot.containsKey(slot);
+    return keysBySlot.containsKey(slot) || !listings.isEmpty();
   }
 
   @Override
@@ -184,6 +195,12 @@ public final class TransactionRecords implements LoggedState {
       }
       keysBySlot.merge(RequestKeys.slotOf(key), sign, (a, b) -> a + b == 0 ? null : a + b);
     }
+    if (sign < 0) {
+      listings.remove(prepare.getId());
+    } else if (prepare.getListingsCount() > 0) {
+      listings.put(
+          prepare.getId(), prepare.getListingsList().stream().map(ListedKeys::of).toList());
+    }
     long bytes = prepare.getSerializedSize() + (long) KEY_BYTES * prepare.getKeysCount();
     heapBytes += sign * (ROW_BYTES + bytes + prepare.getGrowthBytes());
   }
@@ -229,6 +246,7 @@ public final class TransactionRecords implements LoggedState {
     joinsSlots = false;
     keys.clear();
     keysBySlot.clear();
+    listings.clear();
     heapBytes = 0;
     rows.forEach(row -> add(parse(row)));
     listener.run();

@@ -32,6 +32,7 @@ final class ScriptExecution implements RunningScript {
 
   private final Host host;
   private final ScriptSteps steps;
+  private final long queuedMs;
   private long callSinceMs = NO_CALL;
   private boolean slow;
 
@@ -41,12 +42,14 @@ final class ScriptExecution implements RunningScript {
     this.attempt = attempt;
     this.script = script;
     this.steps = steps;
+    queuedMs = host.clockMs();
     protocol = command.caller().getProtocol();
     port = new WorkerPort(host, this, host.shard().executor().scriptPortOf(command.client()));
   }
 
   /** A worker has taken it. */
   void started() {
+    attempt.lag.delayedSince(queuedMs);
     startedMs = host.clockMs();
     attempt.scripts.started(this);
     host.whenDone(attempt.outcome(), _ -> {}, _ -> port.cancel());

@@ -1,7 +1,5 @@
 package io.engramdb.node.transaction.script;
 
-import io.engramdb.node.base.Bytes;
-import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
@@ -10,14 +8,13 @@ import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.transaction.commands.Invocation;
 import io.engramdb.node.transaction.commands.ScriptRunner;
 import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.coordinator.Attempt;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a script has done besides its writes. It waits for the commit, so that subscribers, monitors
- * and the statistics see nothing of an attempt that is repeated.
+ * The calls of a script. They wait for the commit, so that monitors and the statistics see nothing
+ * of an attempt that is repeated.
  */
 final class ScriptJournal implements ScriptRunner.Journal {
   /** Beyond this, a script's calls are reported while it runs. */
@@ -29,15 +26,15 @@ final class ScriptJournal implements ScriptRunner.Journal {
   @Nullable CommandError failure;
 
   private final Host host;
-  private final Attempt attempt;
+
   private final ClientState client;
   private final List<Report> reports = new ArrayList<>();
-  private final List<Runnable> messages = new ArrayList<>();
+
   private long reportBytes;
 
-  ScriptJournal(Host host, Attempt attempt, Invocation script) {
+  ScriptJournal(Host host, Invocation script) {
     this.host = host;
-    this.attempt = attempt;
+
     client = script.client();
     if (host.hub().isMonitored()) {
       add(script.database(), 0, () -> host.hub().ran(script.args(), Secrets.NONE, client, false));
@@ -66,15 +63,6 @@ final class ScriptJournal implements ScriptRunner.Journal {
     }
   }
 
-  /** Keeps the message of a PUBLISH or SPUBLISH. Returns how many would receive it now. */
-  int addMessage(CommandSpec spec, Args args) {
-    boolean sharded = !spec.keys().isEmpty();
-    Bytes channel = args.bytes(1);
-    attempt.hold(TransactionState.heapBytesOf(args));
-    messages.add(() -> host.hub().publish(sharded, channel, args.copy(2)));
-    return host.hub().countReceivers(sharded, channel);
-  }
-
   /** As {@link #report}, where no reply follows. */
   void reportEarly() {
     report();
@@ -96,10 +84,5 @@ final class ScriptJournal implements ScriptRunner.Journal {
     client.database = selected;
     reports.clear();
     reportBytes = 0;
-  }
-
-  @Override
-  public void publish() {
-    messages.forEach(Runnable::run);
   }
 }

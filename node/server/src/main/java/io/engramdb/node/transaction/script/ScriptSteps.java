@@ -5,7 +5,6 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.shard.StepRunner;
@@ -60,7 +59,7 @@ final class ScriptSteps {
     this.crossings = crossings;
     this.allowsOom = allowsOom;
     host = tools.host();
-    journal = new ScriptJournal(host, attempt, script);
+    journal = new ScriptJournal(host, script);
 
     database = script.database();
   }
@@ -76,6 +75,12 @@ final class ScriptSteps {
   /** Runs a command whose words no longer change. */
   CompletableFuture<Outcome> call(CommandSpec spec, Args request, int protocol) {
     CommandError refusal = asClient(protocol, port -> refuse(port, spec, request));
+    if (refusal != null && refusal.code().equals(CommandError.CROSS_SLOT.code())) {
+      // One server would run the command, so the earlier writes must not stay.
+      journal.rejected(spec, refusal);
+      journal.reportEarly();
+      throw refusal;
+    }
     if (refusal != null) {
       return CompletableFuture.completedFuture(new Outcome(new byte[0], refusal, writes()));
     }
@@ -101,6 +106,9 @@ final class ScriptSteps {
     if (refusal != null) {
       return refusal;
     }
+    if (spec.listsDatabase() && host.isExtended()) {
+      return null;
+    }
     EndpointScope scope = port.endpointScope();
     boolean cannotLock =
         spec.isLogged()
@@ -123,11 +131,12 @@ final class ScriptSteps {
 
   private byte[] withoutData(Invocation call) {
     if (call.spec().has(CommandFlag.PUBLISHES)) {
-      return EncodedReply.header(':', journal.addMessage(call.spec(), call.args()));
+      return attempt.publish(call.spec(), call.args(), database);
     }
     if (!call.spec().name().equals("time")) {
       return runHere(call);
     }
+    attempt.lag.clockRead();
     time = time == null ? runHere(call) : time;
     return time;
   }

@@ -13,6 +13,7 @@ import io.engramdb.node.transaction.commands.Answer;
 import io.engramdb.node.transaction.commands.Invocation;
 import io.engramdb.node.transaction.commands.ScriptRunner;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Scratch;
 import io.engramdb.node.transaction.common.TransactionLog;
@@ -103,9 +104,12 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
     } catch (CommandError error) {
       return CompletableFuture.completedFuture(Answer.of(EncodedReply.error(error)));
     }
-    // A function that only read may have been replaced. A later attempt takes locks.
-    if (!host.isLeading() || (script.mayWrite() && !attempt.locks)) {
+    if (!host.isLeading()) {
       throw Interruption.RETRY;
+    }
+    // A function that only read may have been replaced.
+    if (script.mayWrite() && attempt.locking != Locking.EXCLUSIVE) {
+      throw Interruption.WRITES;
     }
     ScriptSteps steps = new ScriptSteps(tools, attempt, command, crossings, script.allowsOom());
     ScriptExecution execution = new ScriptExecution(host, attempt, command, script, steps);

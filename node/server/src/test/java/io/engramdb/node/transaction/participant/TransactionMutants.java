@@ -2,6 +2,7 @@ package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.shard.ReadConfirmer;
 import io.engramdb.node.shard.RecordPosition;
+import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -56,7 +57,9 @@ public final class TransactionMutants {
 
     static Draft take(Drafts drafts, AttemptId id, long ticket) {
       Draft draft = drafts.take(id, ticket);
-      return draft != null ? draft : new Draft(id, ticket, Age.getDefaultInstance(), true);
+      return draft != null
+          ? draft
+          : new Draft(id, ticket, Age.getDefaultInstance(), Locking.EXCLUSIVE);
     }
   }
 }
