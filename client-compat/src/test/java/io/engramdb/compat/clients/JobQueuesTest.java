@@ -33,11 +33,12 @@ class JobQueuesTest {
   /** It is on the second of three shards, and moves to a fourth. */
   private static final int DATABASE = 5;
 
+  private static final List<String> LIBRARIES = List.of("celery", "rq", "bullmq", "sidekiq");
+
   private final int firstEndpoint = FreePorts.consecutive(Cluster.ZONES);
   private final ClusterOptions options =
       ClusterOptions.plain().with("--endpoint-port", "" + firstEndpoint);
   private final ClusterOptions threeShards = options.withShards(3).with("--shards-per-node", "4");
-  private List<String> libraries = List.of("celery", "rq", "bullmq", "sidekiq");
 
   @TempDir Path directory;
 
@@ -69,7 +70,7 @@ class JobQueuesTest {
 
   @Test
   void databaseZeroKeepsItsJobsThroughAFailoverAndAScaleOut() throws IOException {
-    libraries = List.of("celery", "sidekiq");
+
     try (Cluster cluster = Cluster.start(threeShards)) {
       failOverAndScaleOut(cluster, 0);
     }
@@ -142,7 +143,7 @@ class JobQueuesTest {
 
   private void start(ClientPrograms programs, String kind, Map<String, String> settings)
       throws IOException {
-    for (String library : libraries) {
+    for (String library : LIBRARIES) {
       String queue = kind + "-" + library;
       Map<String, String> environment = new HashMap<>(settings);
       environment.put("QUEUE", queue);

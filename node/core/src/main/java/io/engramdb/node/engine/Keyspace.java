@@ -447,7 +447,7 @@ public final class Keyspace {
   /** The entry is about to lose its object. */
   void releasing(Entry entry) {
     if (owner.undoLog != null) {
-      owner.undoLog.releasing(entry);
+      owner.undoLog.accounting(entry, 0);
     }
   }
 
@@ -731,6 +731,9 @@ public final class Keyspace {
     }
     for (int i = 0; i < edited.size(); i++) {
       Entry changed = edited.get(i);
+      if (owner.undoLog != null) {
+        owner.undoLog.accounting(changed, changed.valueBytes());
+      }
       changed.settle(mayBeInUse);
       owner.largest().note(changed, keys.charge(changed), owner.modules().types());
       indexFields(changed);

@@ -25,6 +25,9 @@ public final class UndoLog {
   /** An image with its map entries, without the key's bytes. */
   private static final int IMAGE_BYTES = 176;
 
+  /** A larger value without a loan shares its content with its copy. */
+  private static final int MAX_COPY_BYTES = 64 << 10;
+
   /** One key as it was. An absent key has no value in any of the three forms. */
   private static final class Image {
     @Nullable Value value;
@@ -33,8 +36,8 @@ public final class UndoLog {
     long expireAtMs;
     int access;
 
-    /** The object of the newest loan. A plain string gets another one in each command. */
-    @Nullable Value lent;
+    /** Whether the value is lent or copied. */
+    boolean survivesEdits;
 
     /** The heap of a value for which its database still accounts. */
     long sharedBytes;
@@ -117,30 +120,27 @@ public final class UndoLog {
     Object identity =
         value instanceof StringValue string && !shared.containsKey(value) ? string.array() : value;
     Image image = shared.get(identity);
-    if (image == null || value.equals(image.lent)) {
+    if (image == null || image.survivesEdits) {
       return;
     }
-    ValueLoan loan = ValueLoan.begin(value);
-    if (loan == null) {
-      shared.remove(identity);
-      image.value = value.copy();
-      grow(image.sharedBytes);
-      return;
-    }
-    loans.add(loan);
-    image.lent = value;
+    image.survivesEdits = true;
+    // A plain string has been only an array so far.
     shared.put(value, image);
-    if (value instanceof StringValue string) {
-      shared.put(string.array(), image);
+    if (ValueLoan.begin(value, this::grow) instanceof ValueLoan loan) {
+      image.value = value;
+      loans.add(loan);
+    } else {
+      image.value = value.copy();
+      grow(Math.min(image.sharedBytes, MAX_COPY_BYTES));
     }
   }
 
-  /** The key's object is about to be removed, replaced or spilled. */
-  void releasing(Entry entry) {
+  /** From now on, the database accounts for only so much of the key's present object. */
+  void accounting(Entry entry, long accountedBytes) {
     Image image = shared.get(entry.object());
-    if (image != null) {
-      long bytes = image.sharedBytes;
-      image.sharedBytes = 0;
+    if (image != null && image.sharedBytes > accountedBytes) {
+      long bytes = image.sharedBytes - accountedBytes;
+      image.sharedBytes = accountedBytes;
       grow(bytes);
     }
   }

@@ -33,6 +33,9 @@ final class ScriptUndo {
   /** After so many waits, a request that may leave the shard takes locks of its own. */
   private static final int MAX_WAITS = 3;
 
+  /** The budget is read once per this much growth of the log. */
+  private static final int CHECK_BYTES = 256 << 10;
+
   private final Keyspaces keyspaces;
   private final AccessTracker tracker;
   private final AtomicBatch batch;
@@ -46,6 +49,7 @@ final class ScriptUndo {
   private @Nullable UndoLog log;
   private Runnable dropMessages = () -> {};
   private Runnable reopenTransaction = () -> {};
+  private long uncheckedBytes;
   private boolean mayWait;
   private boolean stopped;
 
@@ -102,9 +106,12 @@ final class ScriptUndo {
   }
 
   private void grown(long bytes) {
-    if (chargedBytes() > 0) {
-      memory.allocated(bytes);
-      memory.force(0);
+    uncheckedBytes += bytes;
+    if (uncheckedBytes > CHECK_BYTES) {
+      uncheckedBytes = 0;
+      if (memory.budget().availableBytes() < 0) {
+        giveUpIfLarge();
+      }
     }
   }
 

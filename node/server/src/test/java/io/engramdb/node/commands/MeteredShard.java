@@ -36,11 +36,13 @@ import io.engramdb.node.session.Session;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.EffectLog;
+import io.engramdb.node.shard.ReplayExecutor;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.sim.ManualScheduler;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,9 @@ final class MeteredShard {
   /** Covers the bytes of all data records. */
   final Checksum logged = new CRC32();
 
+  /** Applies the data records, if a test sets it before the first. */
+  @Nullable ReplayExecutor replica;
+
   private final List<Client> clients = new ArrayList<>();
   private int appended;
   private int committed;
@@ -102,6 +107,9 @@ final class MeteredShard {
           if (kind == EffectLog.Kind.DATA) {
             dataRecords++;
             logged.update(bytes, offset, length);
+            if (replica != null) {
+              replica.apply(epoch, Arrays.copyOfRange(bytes, offset, offset + length));
+            }
           }
           return new EffectLog.Position(epoch, ++appended);
         };
@@ -190,6 +198,15 @@ final class MeteredShard {
   String call(List<String> words) {
     submit(args(words));
     return settle();
+  }
+
+  /** Submits a request that may have to wait. Returns whether it does. */
+  boolean isHeldBack(List<String> words) {
+    Client client = clients.getLast();
+    client.pending = args(words);
+    client.resume();
+    scheduler.runReady();
+    return client.pending != null;
   }
 
   /** Runs a request while at most that much of the budget is available. */

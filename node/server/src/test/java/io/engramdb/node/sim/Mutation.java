@@ -16,6 +16,7 @@ import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.security.ProtectionDomain;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -219,7 +220,9 @@ record Mutation(String name, List<Edit> classes, String wrapper) {
           return super.loadClass(className, resolve);
         }
         byte[] bytes = read(className);
-        return defineClass(className, bytes, 0, bytes.length);
+        // The node finds the Lua library beside its code source.
+        ProtectionDomain domain = getParent().loadClass(className).getProtectionDomain();
+        return defineClass(className, bytes, 0, bytes.length, domain);
       }
     }
 

@@ -33,6 +33,9 @@ final class SimCalls {
   /** Runs whenever a transaction asks about its cluster, and may throw. */
   Runnable onUse = () -> {};
 
+  /** Whether clients send their transactions without watches as scripts. */
+  boolean sendsScripts;
+
   private final Random random;
   private final Map<SimNode, SimTransactionNode> processes = new HashMap<>();
   private final Map<Integer, SimNode> misrouted = new HashMap<>();

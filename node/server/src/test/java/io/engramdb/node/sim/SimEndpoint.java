@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,10 @@ final class SimEndpoint {
   }
 
   private CompletableFuture<List<Result>> run(SimRequest request, @Nullable SimNode node) {
+    if (calls.sendsScripts && request.isTransaction() && request.watched.isEmpty()) {
+      mayHaveRun = true;
+      return call(node, asScript(request)).thenApply(reply -> resultsOf(request, (List<?>) reply));
+    }
     if (!request.isTransaction()) {
       List<String> command = request.commands.getFirst();
       mayHaveRun = true;
@@ -108,6 +113,15 @@ final class SimEndpoint {
               return call(node, List.of("EXEC"));
             })
         .thenApply(reply -> resultsOf(request, reply instanceof List<?> all ? all : List.of()));
+  }
+
+  /** A script that declares only the first key. */
+  private static List<String> asScript(SimRequest request) {
+    String script =
+        request.commands.stream()
+            .map(words -> "redis.call('" + String.join("','", words) + "')")
+            .collect(Collectors.joining(",", "return {", "}"));
+    return List.of("EVAL", script, "1", request.firstKey());
   }
 
   private static List<Result> resultsOf(SimRequest request, List<?> replies) {

@@ -40,7 +40,7 @@ final class TransactionRun {
     }
   }
 
-  /** Runs no script, because a mutation's class loader cannot load Lua. */
+  /** Runs no script that a limit stops. */
   TransactionRun withoutRollbacks() {
     rollsBack = false;
     return this;

@@ -7,6 +7,7 @@ import io.engramdb.node.base.MemoryBudget.Use;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.DraftingShard.Draft;
 import io.engramdb.node.commands.MemorySample.Scale;
 import io.engramdb.node.engine.Entry;
@@ -93,7 +94,7 @@ class DraftEquivalenceTest {
   @Test
   void aDraftOfOtherKeysChangesNothingInTheLog() {
     drafting.newDraft().run(List.of("SET", "unrelated", "value"));
-    for (String template : templates()) {
+    for (String template : templates(inPlace.node.table)) {
       List<List<String>> requests = Scale.SMALL.requests(template);
       for (DraftingShard shard : List.of(drafting, inPlace)) {
         runAll(withFixtures(shard, requests, Scale.SMALL), shard::runInPlace);
@@ -162,12 +163,12 @@ class DraftEquivalenceTest {
     }
   }
 
-  private List<String> templates() {
+  static List<String> templates(CommandTable table) {
     List<String> templates = new ArrayList<>(SEQUENCES);
     for (MemorySample sample : MemorySample.all()) {
       String template = sample.template();
       Args args = MeteredShard.args(Scale.SMALL.requests(template).getLast());
-      CommandSpec spec = Objects.requireNonNull(inPlace.node.table.resolve(args));
+      CommandSpec spec = Objects.requireNonNull(table.resolve(args));
       // MIGRATE needs a second server, and SORT with patterns is always gathered.
       if (!spec.keys().isEmpty()
           && spec.usesDatabase()
@@ -188,7 +189,7 @@ class DraftEquivalenceTest {
   private void checkAll(Scale scale) {
     // A loan may leave a collection's tables at another size, and a read moves a value from flash.
     boolean keepsSize = scale.equals(Scale.SMALL) && !hasFlash();
-    for (String template : templates()) {
+    for (String template : templates(inPlace.node.table)) {
       check(template, scale, requests -> abortAndCommitLast(requests, keepsSize));
       check(template, scale, this::commitAll);
     }
@@ -221,7 +222,7 @@ class DraftEquivalenceTest {
   }
 
   /** Builds the fixtures, and returns the requests with their keys. */
-  private static List<List<String>> withFixtures(
+  static List<List<String>> withFixtures(
       DraftingShard shard, List<List<String>> requests, Scale scale) {
     requests.stream()
         .flatMap(List::stream)
@@ -236,7 +237,7 @@ class DraftEquivalenceTest {
   }
 
   /** Returns the last reply. */
-  private static String runAll(List<List<String>> requests, Function<List<String>, String> run) {
+  static String runAll(List<List<String>> requests, Function<List<String>, String> run) {
     String reply = "";
     for (List<String> request : requests) {
       reply = run.apply(withPrevious(request, reply));
@@ -244,7 +245,7 @@ class DraftEquivalenceTest {
     return reply;
   }
 
-  private static List<String> withPrevious(List<String> request, String reply) {
+  static List<String> withPrevious(List<String> request, String reply) {
     assertTrue(!request.contains("$r") || reply.startsWith("$"), reply);
     return request.stream()
         .map(word -> word.equals("$r") ? MeteredShard.bulk(reply) : word)
@@ -325,8 +326,11 @@ class DraftEquivalenceTest {
   }
 
   private static String digest(DraftingShard shard) {
+    return digest(shard.node.keyspaces);
+  }
+
+  static String digest(Keyspaces keyspaces) {
     RdbDigest digest = new RdbDigest();
-    Keyspaces keyspaces = shard.node.keyspaces;
     for (int index = 0; index < keyspaces.count(); index++) {
       Keyspace database = keyspaces.database(index);
       database.inspectAll(
@@ -335,7 +339,7 @@ class DraftEquivalenceTest {
     return digest.value();
   }
 
-  private static void add(RdbDigest digest, int database, Entry entry, long expireAtMs) {
+  static void add(RdbDigest digest, int database, Entry entry, long expireAtMs) {
     try {
       ValueToRdb.say(new RdbKey(database, entry.key(), expireAtMs), entry.peekValue(), digest);
     } catch (IOException e) {
