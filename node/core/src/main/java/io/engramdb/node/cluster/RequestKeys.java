@@ -1,5 +1,6 @@
 package io.engramdb.node.cluster;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
@@ -44,6 +45,15 @@ public final class RequestKeys {
     }
     if (spec.databaseUse() == DatabaseUse.SELECTED_AND_LAST && target != database) {
       uses.add(use(target, args, 1, INSERTED));
+    }
+    return uses;
+  }
+
+  /** As {@link #of}, followed by the keys that the request may create without naming them. */
+  public static List<Use> withCreated(CommandSpec spec, Args args, int database) {
+    List<Use> uses = of(spec, args, database);
+    for (byte[] name : uses.isEmpty() ? List.<byte[]>of() : spec.createdKeys(args)) {
+      uses.add(new Use(new DatabaseKey(database, Bytes.wrap(name)), 1, INSERTED));
     }
     return uses;
   }

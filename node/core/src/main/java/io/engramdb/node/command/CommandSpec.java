@@ -358,6 +358,11 @@ public final class CommandSpec {
     return traits.crossing();
   }
 
+  /** See {@link CreatedKeys}. The request must have a valid number of words. */
+  public List<byte[]> createdKeys(Args args) {
+    return traits.createdKeys().names().apply(args);
+  }
+
   /** Whether a request may use another slot than that of the keys which it names. */
   public boolean mayLeaveSlot() {
     return mayLeaveSlot;

@@ -38,6 +38,12 @@ public interface ExecutionContext extends ScriptContext {
     return client().database == 0 && seesOneShard();
   }
 
+  /** Whether a command on one key may create another; see {@link CreatedKeys}. */
+  default boolean mayCreate(byte[] named, byte[] other) {
+    return !hasClusterLimits()
+        || db().slotOf(named, 0, named.length) == db().slotOf(other, 0, other.length);
+  }
+
   @Override
   default boolean offersDatabases() {
     return keyspaces().features().current().supportsClusterDatabases() && operations() == null;

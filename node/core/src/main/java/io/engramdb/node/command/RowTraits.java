@@ -22,6 +22,7 @@ record RowTraits(
     @Nullable Restriction restriction,
     @Nullable RegionRule regionRule,
     Replaces replaces,
+    CreatedKeys createdKeys,
     Crossing crossing) {
 
   /**
@@ -45,6 +46,7 @@ record RowTraits(
         last(all, Restriction.class).orElse(null),
         last(all, RegionRule.class).orElse(null),
         last(all, Replaces.class).orElse(Replaces.UNSTATED),
+        last(all, CreatedKeys.class).orElse(CreatedKeys.NONE),
         last(all, Crossing.class).orElse(splits ? Crossing.SPLIT : Crossing.GATHER));
   }
 

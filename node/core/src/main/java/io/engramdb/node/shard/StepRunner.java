@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -11,6 +12,7 @@ import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.ExpiryMode;
+import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +137,21 @@ public final class StepRunner extends HandlerContext {
   @Override
   public ScriptPort scripts() {
     return shard.executor().scriptPortOf(client);
+  }
+
+  @Override
+  public boolean mayCreate(byte[] named, byte[] other) {
+    return mayCreate(client.database, named, other);
+  }
+
+  /** Answers as the shard would for a client of the endpoint: scratch databases have no slots. */
+  public boolean mayCreate(int database, byte[] named, byte[] other) {
+    Keyspaces live = shard.keyspaces();
+    if (database != 0 || !live.hasSlots() || live.ownedSlots().size() == SlotSet.COUNT) {
+      return true;
+    }
+    Keyspace keys = live.database(0);
+    return keys.slotOf(named, 0, named.length) == keys.slotOf(other, 0, other.length);
   }
 
   @Override

@@ -35,8 +35,31 @@ record Creation(Settings settings, Labels labels, List<PolicyRule> policy) {
     if (context.operations() != null) {
       throw SeriesErrors.inRegion("ts-compaction-policy");
     }
-    List<PolicyRule> rules = Objects.requireNonNull(SeriesParameters.parsePolicy(text));
-    return new Creation(settings, labels, rules.stream().limit(Rule.MAX_RULES).toList());
+    return new Creation(settings, labels, rulesOf(text));
+  }
+
+  private static List<PolicyRule> rulesOf(String policy) {
+    return Objects.requireNonNull(SeriesParameters.parsePolicy(policy)).stream()
+        .limit(Rule.MAX_RULES)
+        .toList();
+  }
+
+  /** The destinations that the policy gives the request's key if that is new. */
+  static List<byte[]> destinations(Args args, ValueLimits limits) {
+    String text = limits.series.compactionPolicy();
+    return text.isEmpty()
+        ? List.of()
+        : rulesOf(text).stream().map(rule -> destination(args.copy(1), rule)).toList();
+  }
+
+  private static byte[] destination(byte[] key, PolicyRule rule) {
+    Aggregator aggregator = Objects.requireNonNull(Aggregator.named(rule.aggregator()));
+    String suffix = "_" + aggregator.title + "_" + rule.duration();
+    suffix += rule.alignment() == 0 ? "" : "_" + rule.alignment();
+    return ByteBuffer.allocate(key.length + suffix.length())
+        .put(key)
+        .put(Words.ascii(suffix))
+        .array();
   }
 
   /** The memory of labels: in the series and in the index. */
@@ -70,14 +93,8 @@ record Creation(Settings settings, Labels labels, List<PolicyRule> policy) {
   private void addDestination(ExecutionContext context, byte[] key, Entry source, PolicyRule rule) {
     Keyspace database = context.db();
     Aggregator aggregator = Objects.requireNonNull(Aggregator.named(rule.aggregator()));
-    String suffix = "_" + aggregator.title + "_" + rule.duration();
-    suffix += rule.alignment() == 0 ? "" : "_" + rule.alignment();
-    byte[] name =
-        ByteBuffer.allocate(key.length + suffix.length()).put(key).put(Words.ascii(suffix)).array();
-    boolean isOutOfReach =
-        context.hasClusterLimits()
-            && database.slotOf(name, 0, name.length) != database.slotOf(key, 0, key.length);
-    if (isOutOfReach || database.find(name) != null) {
+    byte[] name = destination(key, rule);
+    if (!context.mayCreate(key, name) || database.find(name) != null) {
       return;
     }
     byte[] title = Words.ascii(aggregator.title);

@@ -26,6 +26,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.CreatedKeys;
 import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
@@ -70,6 +71,7 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
     List<KeySpec> deleted = List.of(KeySpec.key(1).with(RW, DELETE));
     Additions additions = new Additions(limits);
     Traits adds = Traits.of(STORES, announced(MODULE), reported(Update.ADDS_SAMPLE));
+    CreatedKeys destinations = new CreatedKeys(args -> Creation.destinations(args, limits));
     table
         .write("ts.create", "1.0.0", -2, added, EFFECTS, this::create)
         .flags(DENYOOM, FAST)
@@ -78,7 +80,10 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
         .write("ts.alter", "1.0.0", -2, updated, VERBATIM, SeriesCommands::alter)
         .flags(DENYOOM)
         .add(STORES, events(MODULE, "ts.alter"), sent(Update.SETS_SERIES_OPTIONS));
-    table.write("ts.add", "1.0.0", -4, updated, EFFECTS, additions::add).flags(DENYOOM).add(adds);
+    table
+        .write("ts.add", "1.0.0", -4, updated, EFFECTS, additions::add)
+        .flags(DENYOOM)
+        .add(adds, destinations);
     table
         .write("ts.madd", "1.0.0", -4, several, EFFECTS, Additions::addMany)
         .flags(DENYOOM)
@@ -86,11 +91,11 @@ record SeriesCommands(ValueLimits limits) implements CommandFamily {
     table
         .write("ts.incrby", "1.0.0", -3, updated, EFFECTS, additions::incrementBy)
         .flags(DENYOOM)
-        .add(adds, announced(GENERIC));
+        .add(adds, destinations, announced(GENERIC));
     table
         .write("ts.decrby", "1.0.0", -3, updated, EFFECTS, additions::decrementBy)
         .flags(DENYOOM)
-        .add(adds, announced(GENERIC));
+        .add(adds, destinations, announced(GENERIC));
     table
         .write("ts.del", "1.6.0", 4, deleted, EFFECTS, SeriesCommands::delete)
         .add(CHANGES, announced(MODULE), sent(Update.REMOVES_SAMPLES));

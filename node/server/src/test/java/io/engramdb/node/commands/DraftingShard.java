@@ -41,7 +41,11 @@ final class DraftingShard {
   private long lastNumber;
 
   DraftingShard(ScriptHost scripts, boolean flash) {
-    node = new MeteredShard(HEAP_BYTES, false, scripts, () -> random.nextLong(), flash);
+    this(scripts, flash, false);
+  }
+
+  DraftingShard(ScriptHost scripts, boolean flash, boolean cluster) {
+    node = new MeteredShard(HEAP_BYTES, cluster, scripts, () -> random.nextLong(), flash);
     Host host =
         new Host(
             node.shard,

@@ -69,6 +69,7 @@ final class MeteredShard {
   final MemoryBudget budget;
   final Keyspaces keyspaces;
   final CommandTable table;
+  final ValueLimits limits = new ValueLimits();
   final ManualScheduler scheduler = new ManualScheduler(1_000_000);
   final Shard shard;
   final SessionRegistry sessions;
@@ -135,7 +136,7 @@ final class MeteredShard {
     table =
         ShardCommands.table(
             services,
-            new ValueLimits(),
+            limits,
             Features.installed(),
             List.of(),
             _ -> new EmptyTransfer(),

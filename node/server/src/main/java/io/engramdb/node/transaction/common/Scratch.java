@@ -169,6 +169,10 @@ public final class Scratch implements KeyChangeListener {
     return new KeyInspector(database(key)).find(key.name().array());
   }
 
+  public boolean isLinked(DatabaseKey key) {
+    return find(key) instanceof Entry entry && !database(key).linkedKeys(entry).isEmpty();
+  }
+
   public long expireAtMs(DatabaseKey key, Entry entry) {
     return entry.expires() ? database(key).expireAtMs(entry) : Entry.NO_EXPIRY;
   }

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.participant;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.Args;
@@ -9,6 +10,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.commands.TransferDump;
 import io.engramdb.node.engine.DatabaseKey;
+import io.engramdb.node.shard.StepRunner;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Step;
@@ -57,6 +59,9 @@ final class DraftCall {
 
   /** The keys that refer to others, and those others. */
   final Set<DatabaseKey> linked = new HashSet<>();
+
+  /** The keys that its commands may create without naming them. */
+  final Set<DatabaseKey> created = new HashSet<>();
 
   /** The key for which it last had to wait. */
   @Nullable DatabaseKey blocker;
@@ -121,6 +126,23 @@ final class DraftCall {
     return flags.contains(KeyFlag.RO)
         ? spec.keys().size() == 1
         : flags.contains(KeyFlag.RW) || spec.module() != null;
+  }
+
+  /** Adds the {@link #created} keys under the present configuration. Returns whether one is new. */
+  boolean addCreated(StepRunner runner) {
+    boolean added = false;
+    for (Part part : parts) {
+      CommandSpec spec = part.spec();
+      for (byte[] name : spec == null ? List.<byte[]>of() : spec.createdKeys(part.args())) {
+        if (runner.mayCreate(part.database(), part.args().copy(1), name)) {
+          DatabaseKey key = new DatabaseKey(part.database(), Bytes.wrap(name));
+          keys.add(key);
+          written.add(key);
+          added |= created.add(key);
+        }
+      }
+    }
+    return added;
   }
 
   /** Adds the keys to which a value refers. Returns whether one of them is new. */

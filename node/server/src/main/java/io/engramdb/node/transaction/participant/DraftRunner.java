@@ -70,9 +70,9 @@ final class DraftRunner {
     return entry != null && Math.min(keys.keyDueMs(entry), keys.fieldDueMs(entry)) <= timeMs;
   }
 
-  /** Adds the keys to which the call's values refer. Returns whether there are new ones. */
+  /** Adds the keys that the call may create or its values refer to. Returns whether one is new. */
   boolean followLinks(Draft draft, DraftCall call) {
-    boolean added = false;
+    boolean added = call.addCreated(live);
     for (DatabaseKey key : List.copyOf(call.keys)) {
       added |= call.link(key, linksOf(key, liveLinkedValue(key)));
       Draft.Changed changed = draft.changed.get(key);
@@ -154,6 +154,7 @@ final class DraftRunner {
       } else if (part.spec() != null) {
         needed.addAll(part.keys());
         needed.addAll(call.linked);
+        needed.addAll(call.created);
       }
     }
     DraftValues values = new DraftValues(host, scratch, draft, call);
@@ -167,7 +168,7 @@ final class DraftRunner {
           results[i] = runOnDraft(part, draft, call);
           replyBytes = checkSize(replyBytes + results[i].getReply().size());
         }
-        if (part.keys().stream().anyMatch(call.linked::contains)) {
+        if (part.keys().stream().anyMatch(values::isLinked)) {
           results[i] = results[i].toBuilder().setLinked(true).build();
         }
       }

@@ -1,6 +1,7 @@
 package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyInspector;
@@ -12,6 +13,7 @@ import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.StepRunner;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Scratch;
 import java.util.ArrayList;
@@ -98,6 +100,11 @@ final class DraftValues {
     loan.open();
   }
 
+  /** Whether the key refers to another, perhaps only since an earlier step of this call. */
+  boolean isLinked(DatabaseKey key) {
+    return call.linked.contains(key) || (scratch.changed.contains(key) && scratch.isLinked(key));
+  }
+
   /** Such a value holds its place in an index of its database. */
   private static boolean knowsItsDatabase(Value value) {
     return value instanceof LinkedValue
@@ -131,7 +138,10 @@ final class DraftValues {
     long growth = 0;
     for (DatabaseKey key : scratch.changed) {
       if (!call.written.contains(key) && !draft.changed.containsKey(key)) {
-        throw new IllegalStateException("a step changed a key that it did not name");
+        // Another thread may have changed the configuration since the call took its locks.
+        throw call.addCreated(StepRunner.live(shard))
+            ? new CommandError("TRYAGAIN", "the configuration changed during the request")
+            : new IllegalStateException("a step changed a key that it did not name");
       }
       Draft.Changed after = resultOf(key);
       Draft.Changed before = draft.changed.put(key, after);

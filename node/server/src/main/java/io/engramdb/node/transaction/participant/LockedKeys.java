@@ -171,7 +171,7 @@ public final class LockedKeys implements KeyLocks {
     if (!spec.acceptsWords(args.count())) {
       return;
     }
-    List<Use> uses = RequestKeys.of(spec, args, database);
+    List<Use> uses = RequestKeys.withCreated(spec, args, database);
     if (spec.runsScript() || usesUnnamedKeys(spec, args)) {
       int slot = slotOfUnnamedKeys(spec, uses, database);
       if (hasPreparedKeysIn(slot) && !(spec.runsScript() && slot == ALL_SLOTS)) {
@@ -226,7 +226,7 @@ public final class LockedKeys implements KeyLocks {
       examine(spec, args, client.database, conflict);
       return conflict.found;
     }
-    List<Use> uses = RequestKeys.of(spec, args, client.database);
+    List<Use> uses = RequestKeys.withCreated(spec, args, client.database);
     return uses.stream()
             .anyMatch(
                 use ->
