@@ -17,6 +17,7 @@ from .flash import flash, hot_reads
 from .hashes import hashes, save
 from .indexes import indexes
 from .lag import lag
+from .large_values import large_values
 from .moves import moves
 from .regions import regions
 from .restart import restart
@@ -72,6 +73,7 @@ ROWS = [
     Row("etcd", "three zones vs three nodes of etcd", quorum.etcd, ("etcd", "etcdctl")),
     Row("endpoint", "the endpoint and twemproxy vs the direct port", endpoint, ("nutcracker",)),
     Row("transactions", "across shards vs on one; atomic MGET and MSET vs split", transactions),
+    Row("largevalues", "a small write across shards to 40 MB vs to 40 KB", large_values),
     Row("tail", "p99.9 of GET at half load vs Redis without persistence", latency.tail),
     once("pauses", "longest pause of the JVM in a mixed run", latency.pauses),
     once("memory", "memory per element vs Redis", memory.memory),
