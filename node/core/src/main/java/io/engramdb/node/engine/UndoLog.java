@@ -191,7 +191,7 @@ public final class UndoLog {
 
   private void restore(DatabaseKey key, Image image) {
     if (valueOf(image) instanceof Value value) {
-      if (value instanceof HashValue hash && hash.hasExpiringFields()) {
+      if (value instanceof HashValue hash && hash.indexPlace() >= 0) {
         // After a spill or a flush, the object still names its former place.
         hash.setIndexPlace(-1);
       }

@@ -58,7 +58,8 @@ public record ChunkedArrays(List<byte[]> tables, Supplier<@Nullable ValueLoan> l
       throw TOO_BIG;
     }
     context.db().edit(entry);
-    if (loan.get() instanceof ValueLoan open) {
+    ValueLoan open = loan.get();
+    if (open != null) {
       open.saveBytes(place.table, place.offset, length);
     }
     System.arraycopy(args.array(), args.offset(3), place.table, place.offset, length);

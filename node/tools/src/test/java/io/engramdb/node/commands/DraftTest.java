@@ -108,7 +108,7 @@ class DraftTest {
   void smallWritesCopyNothingOfALargeValue(LargeValue kind) {
     long small = allocatedByDraft(kind, 400);
     long large = allocatedByDraft(kind, 20_000);
-    
+
     assertTrue(large < 1.5 * small, large + " bytes, against " + small);
   }
 
@@ -155,6 +155,30 @@ class DraftTest {
     }
     draft.abort();
     assertEquals(before, shard.node.keyspaces.dataSizeBytes());
+  }
+
+  @Test
+  void aLongDraftStopsRedoingItsChanges() {
+    LargeValue.BITMAP.create(shard.node, 400);
+    DraftingShard.Draft draft = shard.newDraft();
+    long[] bytes = new long[500];
+    Arrays.setAll(bytes, _ -> Allocated.by(() -> draft.run(words("BITFIELD k INCRBY u16 0 1"))));
+    assertTrue(bytes[499] < 1.5 * bytes[2], bytes[499] + " bytes, against " + bytes[2]);
+    assertEquals("*1\r\n:0", call("BITFIELD_RO k GET u16 0"));
+    assertEquals("*1\r\n:500\r\n", draft.run(words("BITFIELD_RO k GET u16 0")));
+  }
+
+  @Test
+  void aLentHashKeepsTheFieldsThatExpireDuringTheDraft() {
+    LargeValue.HASH.create(shard.node, 400);
+    call("HSETEX k PX 100 FIELDS 1 brief 1");
+    DraftingShard.Draft draft = shard.newDraft();
+    draft.run(words("HSET k new x"));
+    shard.node.advanceClock(200);
+    assertEquals(":2\r\n", draft.run(words("HINCRBY k brief 1")));
+    draft.commit();
+    assertEquals(":401", call("HLEN k"));
+    KeyspaceValidator.validate(shard.node.keyspaces);
   }
 
   @Test

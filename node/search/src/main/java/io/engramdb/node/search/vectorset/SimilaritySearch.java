@@ -65,7 +65,8 @@ final class SimilaritySearch {
 
   void begin(VectorSetValue set) {
     ElementGraph graph = request.isExact ? null : set.indexed().graph();
-    outdated = set.changed();
+    Branch changed = set.changed();
+    outdated = changed;
     if (graph == null || !walk(graph)) {
       outdated = null;
       unscanned = new Cursor(set.root());
@@ -73,7 +74,7 @@ final class SimilaritySearch {
     }
     outdated = null;
     unscanned = graph.unreached(set.root());
-    if (set.changed() instanceof Branch changed) {
+    if (changed != null) {
       offerChanged(set, changed);
     }
   }
@@ -81,7 +82,8 @@ final class SimilaritySearch {
   private void offerChanged(VectorSetValue set, Branch changed) {
     Cursor names = new Cursor(changed);
     for (Element name = names.next(); name != null; name = names.next()) {
-      if (set.root().find(name.name) instanceof Element current) {
+      Element current = set.root().find(name.name);
+      if (current != null) {
         offer(current);
       }
     }

@@ -170,7 +170,8 @@ public final class Scratch implements KeyChangeListener {
   }
 
   public boolean isLinked(DatabaseKey key) {
-    return find(key) instanceof Entry entry && !database(key).linkedKeys(entry).isEmpty();
+    Entry entry = find(key);
+    return entry != null && !database(key).linkedKeys(entry).isEmpty();
   }
 
   public long expireAtMs(DatabaseKey key, Entry entry) {

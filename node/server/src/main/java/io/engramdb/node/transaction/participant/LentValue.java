@@ -21,6 +21,9 @@ final class LentValue {
   /** Undoing and redoing one record takes about as long as copying this much of a value. */
   private static final int RECORD_COST_BYTES = 64;
 
+  /** Copying one element of a collection takes about as long as this many records. */
+  private static final int ELEMENT_COST_RECORDS = 8;
+
   final Value value;
 
   private final Shard shard;
@@ -96,7 +99,9 @@ final class LentValue {
 
   /** Whether the calls so far have cost more than a copy, and the shard has ample room for one. */
   boolean isWorthCopying() {
-    return redoneRecords * RECORD_COST_BYTES > originalBytes
+    long copyCost =
+        originalBytes / RECORD_COST_BYTES + (long) value.elementCount() * ELEMENT_COST_RECORDS;
+    return redoneRecords > copyCost
         && 2 * value.sizeBytes() < shard.memory().budget().availableBytes();
   }
 
