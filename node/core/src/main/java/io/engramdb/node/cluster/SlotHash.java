@@ -80,6 +80,14 @@ public final class SlotHash {
     return text.chars().limit(end).noneMatch(letter -> "*?[\\".indexOf(letter) >= 0);
   }
 
+  /** Whether the key has a hash tag, so that no suffix changes its slot. */
+  public static boolean hasTag(Args args, int key) {
+    int end = args.offset(key) + args.length(key);
+    int open = indexOf(args.array(), args.offset(key), end, '{');
+    int close = indexOf(args.array(), open, end, '}');
+    return close < end && close > open + 1;
+  }
+
   /** The first hash tag of three letters or digits that has this slot. Every slot has one. */
   public static String tagOf(int slot) {
     byte[] tag = new byte[3];

@@ -14,9 +14,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves from its source that a script or library uses only the keys that a request declares. Each
+ * Proves from its source that a script or library stays in the slots of the declared keys. Each
  * call must name its command with a literal, and each key as {@code KEYS[i]} or as a local variable
- * that holds nothing else. Any other source counts as unproven.
+ * that holds nothing else. If the declared keys have hash tags, a key may also get a suffix, which
+ * keeps its slot. Any other source counts as unproven.
  */
 @NullMarked
 public final class DeclaredKeysProof {
@@ -24,36 +25,41 @@ public final class DeclaredKeysProof {
   public static final int MAX_SOURCE_BYTES = 8 << 10;
 
   private static final List<String> REFLECTION =
-      List.of("_G", "getfenv", "setfenv", "load", "loadstring");
+      List.of("_G", "getfenv", "setfenv", "load", "loadstring", "setmetatable");
 
   private final LuaTokens tokens;
   private final Function<Args, @Nullable CommandSpec> commands;
   private final Map<String, Boolean> keyTables = new HashMap<>();
   private final Map<String, Boolean> keyVariables = new HashMap<>();
   private final boolean isLibrary;
+  private final boolean hasTags;
 
   private DeclaredKeysProof(
-      Bytes source, Function<Args, @Nullable CommandSpec> commands, boolean isLibrary) {
+      Bytes source,
+      Function<Args, @Nullable CommandSpec> commands,
+      boolean isLibrary,
+      boolean hasTags) {
+    this.hasTags = hasTags;
     tokens = new LuaTokens(source.array());
     this.commands = commands;
     this.isLibrary = isLibrary;
   }
 
   public static boolean holdsForScript(
-      Bytes source, Function<Args, @Nullable CommandSpec> commands) {
+      Bytes source, boolean hasTags, Function<Args, @Nullable CommandSpec> commands) {
     return source.length() <= MAX_SOURCE_BYTES
-        && new DeclaredKeysProof(source, commands, false).holds();
+        && new DeclaredKeysProof(source, commands, false, hasTags).holds();
   }
 
   /**
    * The lower-case names of a library's functions; none unless the proof holds for all its code.
    */
   public static List<String> provenFunctions(
-      Bytes source, Function<Args, @Nullable CommandSpec> commands) {
+      Bytes source, boolean hasTags, Function<Args, @Nullable CommandSpec> commands) {
     if (source.length() > MAX_SOURCE_BYTES) {
       return List.of();
     }
-    DeclaredKeysProof proof = new DeclaredKeysProof(source, commands, true);
+    DeclaredKeysProof proof = new DeclaredKeysProof(source, commands, true, hasTags);
     return proof.holds() ? proof.functionNames() : List.of();
   }
 
@@ -90,7 +96,7 @@ public final class DeclaredKeysProof {
     }
     int keys = 0;
     for (; tokens.matches(end, ",") && isKey(end + 1); keys++) {
-      end = tokens.skipSuffixed(end + 1);
+      end = skipAppended(tokens.skipSuffixed(end + 1));
     }
     return tokens.matches(end, ")")
         || (spec.hasOneSlot() && spec.keys().getFirst().begin() <= keys);
@@ -98,15 +104,23 @@ public final class DeclaredKeysProof {
 
   /** Whether the expression that begins here is a declared key. */
   private boolean isKey(int at) {
-    return tokens.isName(at) && tokens.endsExpression(at + 1)
+    return tokens.isName(at) && tokens.endsExpression(skipAppended(at + 1))
         ? keyVariables.computeIfAbsent(tokens.text(at), this::holdsOnlyKeys)
         : isElementOfKeys(at);
   }
 
   private boolean isElementOfKeys(int at) {
     return tokens.matches(at + 1, "[")
-        && tokens.endsExpression(tokens.skip(at + 1))
+        && tokens.endsExpression(skipAppended(tokens.skip(at + 1)))
         && keyTables.computeIfAbsent(tokens.text(at), this::isKeyTable);
+  }
+
+  private int skipAppended(int from) {
+    int at = from;
+    while (hasTags && tokens.matches(at, "..")) {
+      at = tokens.skipSuffixed(at + 1);
+    }
+    return at;
   }
 
   private boolean holdsOnlyKeys(String name) {

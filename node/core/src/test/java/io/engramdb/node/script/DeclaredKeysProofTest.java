@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -12,6 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NullMarked
@@ -25,12 +28,13 @@ class DeclaredKeysProofTest {
     return builder.build();
   }
 
-  private static boolean holds(String source) {
-    return DeclaredKeysProof.holdsForScript(Bytes.utf8(source), TABLE::resolve);
+  private static boolean holds(String source, boolean hasTags) {
+    return DeclaredKeysProof.holdsForScript(Bytes.utf8(source), hasTags, TABLE::resolve);
   }
 
   private static List<String> functions(String source) {
-    return DeclaredKeysProof.provenFunctions(Bytes.utf8("#!lua name=l\n" + source), TABLE::resolve);
+    return DeclaredKeysProof.provenFunctions(
+        Bytes.utf8("#!lua name=l\n" + source), false, TABLE::resolve);
   }
 
   @ParameterizedTest
@@ -43,7 +47,7 @@ class DeclaredKeysProofTest {
         "for i = 1, #KEYS do redis.call('hset', KEYS[i], unpack(ARGV)) end"
       })
   void aScriptWithOnlyDeclaredKeysIsProven(String source) {
-    assertTrue(holds(source));
+    assertTrue(holds(source, false));
   }
 
   @ParameterizedTest
@@ -51,7 +55,7 @@ class DeclaredKeysProofTest {
       strings = {
         "redis.call('get', 'a')",
         "redis.call('get', ARGV[1])",
-        "redis.call('get', KEYS[1] .. 'x')",
+        "redis.call('get', KEYS[1] .. 'x' and 'a')",
         "redis.call('get', KEYS[1]:upper())",
         "redis.call('get', KEYS[2] or 'a')",
         "redis.call('del', KEYS[1], 'a')",
@@ -68,7 +72,7 @@ class DeclaredKeysProofTest {
         "KEYS[1], ARGV[1] = 'a' redis.call('get', KEYS[1])",
         "table.insert(KEYS, 'a') redis.call('get', KEYS[2])",
         "local KEYS = ARGV redis.call('get', KEYS[1])",
-        "local k = KEYS[1] .. 'x' redis.call('get', k)",
+        "local k = 'x' .. KEYS[1] redis.call('get', k)",
         "local k = KEYS[1] k = 'a' redis.call('get', k)",
         "local j, k = KEYS[1], 'a' redis.call('get', k)",
         "local k = KEYS[1] for _, k in ipairs(ARGV) do redis.call('get', k) end",
@@ -77,7 +81,25 @@ class DeclaredKeysProofTest {
         "redis.call('"
       })
   void anyOtherScriptIsUnproven(String source) {
-    assertFalse(holds(source));
+    assertFalse(holds(source, false));
+    assertFalse(holds(source, true));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "redis.call('get', KEYS[1] .. ':' .. tostring(ARGV[1]))",
+        "local k = KEYS[1] .. 'x' redis.call('del', k, k .. 'y')"
+      })
+  void aSuffixNeedsAHashTag(String source) {
+    assertFalse(holds(source, false));
+    assertTrue(holds(source, true));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"x{a}y, true", "a, false", "{}{a}, false", "}{a, false"})
+  void onlyTheFirstBracesMakeATag(String key, boolean expected) {
+    assertEquals(expected, SlotHash.hasTag(Args.of(key, "}"), 0));
   }
 
   @Test

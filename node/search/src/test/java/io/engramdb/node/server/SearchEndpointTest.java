@@ -23,6 +23,11 @@ class SearchEndpointTest {
         cluster.await(node, "MODULE LIST", "search");
       }
       check(client, "FT.CREATE i SCHEMA n NUMERIC; HSET a n 1; HSET b n 2", "+OK|:1|:1|");
+      cluster.awaitLatestVersion();
+      // The script's first run changes the documents of shard 0, and is undone.
+      String script =
+          "redis.call('del', 'b') redis.call('hset', '{b}new', 'n', 3) redis.call('flushall')";
+      checkContains(client, "EVAL \"" + script + "\" 1 b", "-CROSSSLOT");
       String search = "FT.SEARCH i * NOCONTENT SORTBY n DESC";
       for (RespSocket any : List.of(client, cluster.direct(1), withoutSlots)) {
         check(any, search, "*3|:2|$1|b|$1|a|");

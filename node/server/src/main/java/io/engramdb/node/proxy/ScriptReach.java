@@ -1,6 +1,7 @@
 package io.engramdb.node.proxy;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.StoredScripts;
@@ -15,21 +16,23 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which scripts may use keys that their request does not declare. Those keep their place in a
+ * Tells which scripts may leave the slots of their declared keys. Those keep their place in a
  * pipeline, and the others run concurrently on their shards.
  */
 @NullMarked
 final class ScriptReach {
   private static final int MAX_CACHED_BYTES = 1 << 20;
   private static final int ENTRY_BYTES = 128;
+  private static final int FIRST_KEY = 3;
 
-  /** A request's first argument: a script's hash or its source. */
-  private record Name(boolean isHash, Bytes word) {}
+  /** A script's hash or source, and whether the request's keys have hash tags. */
+  private record Name(boolean isHash, Bytes word, boolean hasTags) {}
 
   private final EndpointService endpoint;
   private final StoredScripts stored;
   private final Map<Name, Boolean> proven = new HashMap<>();
   private final Set<String> provenFunctions = new HashSet<>();
+  private final Set<String> provenWithTags = new HashSet<>();
   private long cachedBytes;
   private long libraryVersion = -1;
 
@@ -45,7 +48,7 @@ final class ScriptReach {
   void broadcasting(CommandSpec spec, Args args) {
     if (spec.fullName().equals("function|restore")
         || (spec.fullName().equals("function|load")
-            && functionsOf(args.bytes(args.count() - 1)).isEmpty())) {
+            && functionsOf(args.bytes(args.count() - 1), false).isEmpty())) {
       outdatedUntilMs = endpoint.nowMs() + endpoint.timeoutMs();
     }
   }
@@ -55,8 +58,19 @@ final class ScriptReach {
       return true;
     }
     return spec.name().startsWith("fcall")
-        ? !isProvenFunction(args.text(1))
-        : !isProvenScript(new Name(spec.name().startsWith("evalsha"), args.bytes(1)));
+        ? !isProvenFunction(args.text(1), hasTags(args))
+        : !isProvenScript(
+            new Name(spec.name().startsWith("evalsha"), args.bytes(1), hasTags(args)));
+  }
+
+  private static boolean hasTags(Args args) {
+    long keys = Math.min(args.longOr(2, 0), args.count() - FIRST_KEY);
+    for (int i = 0; i < keys; i++) {
+      if (!SlotHash.hasTag(args, FIRST_KEY + i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean isProvenScript(Name name) {
@@ -73,7 +87,7 @@ final class ScriptReach {
       cachedBytes = 0;
     }
     cachedBytes += ENTRY_BYTES + name.word().length();
-    boolean holds = DeclaredKeysProof.holdsForScript(source, endpoint::resolve);
+    boolean holds = DeclaredKeysProof.holdsForScript(source, name.hasTags(), endpoint::resolve);
     proven.put(name, holds);
     return holds;
   }
@@ -83,17 +97,21 @@ final class ScriptReach {
     return source != null ? source : stored.all().get(hash);
   }
 
-  private boolean isProvenFunction(String name) {
+  private boolean isProvenFunction(String name, boolean hasTags) {
     if (libraryVersion != stored.libraryVersion()) {
       libraryVersion = stored.libraryVersion();
       provenFunctions.clear();
-      stored.libraries().values().forEach(source -> provenFunctions.addAll(functionsOf(source)));
+      provenWithTags.clear();
+      for (Bytes source : stored.libraries().values()) {
+        provenFunctions.addAll(functionsOf(source, false));
+        provenWithTags.addAll(functionsOf(source, true));
+      }
     }
     return endpoint.nowMs() >= outdatedUntilMs
-        && provenFunctions.contains(name.toLowerCase(Locale.ROOT));
+        && (hasTags ? provenWithTags : provenFunctions).contains(name.toLowerCase(Locale.ROOT));
   }
 
-  private List<String> functionsOf(Bytes library) {
-    return DeclaredKeysProof.provenFunctions(library, endpoint::resolve);
+  private List<String> functionsOf(Bytes library, boolean hasTags) {
+    return DeclaredKeysProof.provenFunctions(library, hasTags, endpoint::resolve);
   }
 }
