@@ -375,6 +375,10 @@ final class AllowedDifferences {
 
   /** What a caller calls, or the command itself. */
   private static List<String> called(List<String> command) {
+    if (CALLERS.contains(word(command, 0))
+        && word(command, WORDS_OF_CALLER).endsWith(CrossingCommands.UNUSED_KEY)) {
+      return command.subList(WORDS_OF_CALLER + 1, command.size());
+    }
     boolean callsAnother =
         command.size() > WORDS_OF_CALLER
             && CALLERS.contains(word(command, 0))

@@ -12,6 +12,9 @@ import org.jspecify.annotations.NullMarked;
 /** Random commands and short transactions, most of which have keys on several shards. */
 @NullMarked
 final class CrossingCommands {
+  /** Ends the name of a key that a script declares and does not use. */
+  static final String UNUSED_KEY = "}UNUSED";
+
   private static final int MAX_QUEUED = 6;
   private static final String KEY = "(KEY|LIST|SET|ZSET|LEX|GEO|STREAMKEY|HLL)";
 
@@ -20,8 +23,8 @@ final class CrossingCommands {
           "^(MOVE|SORT).*|.* %1$s[A-Z_]*\\.\\.\\..*|.* %1$s\\b.*[ _]%1$s\\b.*".formatted(KEY));
 
   /**
-   * What a transaction across shards refuses, what shows the encoding that a value loses when it
-   * travels, and what must not be divided among transactions.
+   * What covers all keys (see {@link AtomicBatches}), what shows the encoding that a value loses
+   * when it travels, and what must not be divided among transactions.
    */
   private static final Pattern LEFT_OUT =
       Pattern.compile("(KEYS|SCAN|DBSIZE|RANDOMKEY|SWAPDB|SELECT|OBJECT ENCODING)\\b.*|.* ; .*");
@@ -80,6 +83,34 @@ final class CrossingCommands {
       chosen.addAll(OF_REDIS_72.stream().filter(SEVERAL_KEYS.asMatchPredicate()).toList());
     }
     return steps(new CommandGenerator(seed, chosen, OF_REDIS_72), seed, count);
+  }
+
+  /**
+   * The same, but half of them are called by a script or function that declares none of their keys.
+   */
+  static List<Step> inScripts(long seed, int count) {
+    Random random = new Random(seed);
+    String library =
+        "#!lua name=calls\nredis.register_function('call', function(KEYS, ARGV) "
+            + CommandGenerator.WRAPPER
+            + " end)";
+    List<Step> steps = new ArrayList<>(List.of(new Step(0, List.of("FUNCTION", "LOAD", library))));
+    for (Step step : ofRedis(seed, count)) {
+      List<String> words = new ArrayList<>();
+      if (random.nextBoolean() && !step.command().getFirst().matches("MULTI|EXEC|DISCARD")) {
+        words.addAll(
+            random.nextBoolean()
+                ? List.of("EVAL", CommandGenerator.WRAPPER)
+                : List.of("FCALL", "call"));
+        words.addAll(
+            random.nextBoolean()
+                ? List.of("0")
+                : List.of("1", "{k" + random.nextInt(CommandGenerator.ALL_KEYS) + UNUSED_KEY));
+      }
+      words.addAll(step.command());
+      steps.add(new Step(step.connection(), words));
+    }
+    return steps;
   }
 
   /** Mostly commands that it lacks. */

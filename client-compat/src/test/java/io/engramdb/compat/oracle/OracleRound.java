@@ -84,6 +84,7 @@ final class OracleRound {
   private final boolean reloads;
 
   private boolean comparesForms;
+  private boolean comparesCounts;
   private int compared;
 
   OracleRound(Server redis, Server engram, int protocol, boolean small, boolean reloads) {
@@ -98,6 +99,12 @@ final class OracleRound {
   /** For an Engram in which values are serialized, which resets their form as a reload does. */
   OracleRound ignoringForms() {
     comparesForms = false;
+    return this;
+  }
+
+  /** For commands that let no key expire, so that DBSIZE in a transaction must be equal too. */
+  OracleRound comparingCounts() {
+    comparesCounts = true;
     return this;
   }
 
@@ -202,7 +209,7 @@ final class OracleRound {
     }
   }
 
-  private static @Nullable Difference send(Pair pair, int connection, List<List<String>> commands)
+  private @Nullable Difference send(Pair pair, int connection, List<List<String>> commands)
       throws IOException {
     RespClient redis = pair.theirs.get(connection);
     RespClient engram = pair.ours.get(connection);
@@ -213,7 +220,7 @@ final class OracleRound {
     return compare(pair, connection, commands, theirs, ours);
   }
 
-  private static @Nullable Difference compare(
+  private @Nullable Difference compare(
       Pair pair,
       int connection,
       List<List<String>> commands,
@@ -236,8 +243,7 @@ final class OracleRound {
   }
 
   /** An EXEC may differ where one of its commands may; remembers what is queued on the way. */
-  private static Verdict judge(
-      List<String> command, List<List<String>> queued, Reply theirs, Reply ours) {
+  private Verdict judge(List<String> command, List<List<String>> queued, Reply theirs, Reply ours) {
     if (theirs instanceof Reply.Line(char type, String text)
         && type == '+'
         && text.equals("QUEUED")) {
@@ -261,7 +267,10 @@ final class OracleRound {
     }
     for (int i = 0; i < executed.size(); i++) {
       Verdict verdict =
-          AllowedDifferences.judge(executed.get(i), theirs.items().get(i), ours.items().get(i));
+          comparesCounts && executed.get(i).equals(List.of("DBSIZE"))
+              ? equal(theirs.items().get(i), ours.items().get(i))
+              : AllowedDifferences.judge(
+                  executed.get(i), theirs.items().get(i), ours.items().get(i));
       if (verdict != Verdict.ALIKE) {
         return verdict;
       }

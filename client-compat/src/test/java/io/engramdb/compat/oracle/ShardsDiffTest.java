@@ -1,5 +1,6 @@
 package io.engramdb.compat.oracle;
 
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.compat.oracle.OracleRound.Difference;
@@ -14,6 +15,7 @@ import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,8 +34,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Sends {@link CrossingCommands} to one server and to the endpoint of three shards, and compares
- * the replies, the data and each key's events. The rounds alternate between RESP2 and RESP3.
+ * Sends {@link CrossingCommands} and {@link AtomicBatches} to one server and to the endpoint of
+ * three shards, and compares the replies, the data, each key's events and each channel's messages.
+ * The rounds alternate between RESP2 and RESP3.
  *
  * <p>{@code -Dengram.seed=N} gives other commands, and {@code -Dengram.test.shardRounds=400} more.
  */
@@ -59,9 +62,6 @@ class ShardsDiffTest {
   void startCluster() throws IOException {
     ClusterOptions single = ClusterOptions.plain().withReplicas(0).with("--single-node");
     cluster = Cluster.start(single.withShards(SHARDS).with("--endpoint-port", "" + endpoint));
-    try (RespClient client = connect()) {
-      client.call("CONFIG", "SET", "atomic-multi-key", "yes").orFail();
-    }
   }
 
   @AfterAll
@@ -75,8 +75,37 @@ class ShardsDiffTest {
 
   @Test
   void threeShardsAnswerLikeRedis() throws IOException {
+    compareWithRedis(rounds, each -> CrossingCommands.ofRedis(each, COMMANDS_PER_ROUND));
+  }
+
+  @Test
+  void scriptsUseUndeclaredKeys() throws IOException {
+    compareWithRedis(rounds / 2, each -> CrossingCommands.inScripts(each, COMMANDS_PER_ROUND));
+  }
+
+  @Test
+  void shortTtlsEndBetweenBatches() throws IOException {
+    compareWithRedis(rounds / 8, each -> new AtomicBatches(each).withShortTtls(30));
+  }
+
+  @Test
+  void largeValuesChangeInBatches() throws IOException {
+    compareWithRedis(rounds / 4, each -> new AtomicBatches(each).withLargeValues(80));
+  }
+
+  @Test
+  void messagesKeepTheirOrder() throws IOException {
+    compareWithRedis(rounds / 4, each -> new AtomicBatches(each).withMessages(80));
+  }
+
+  @Test
+  void transactionsListAndCountKeys() throws IOException {
+    compareWithRedis(rounds / 4, each -> new AtomicBatches(each).withKeyListings(50));
+  }
+
+  private void compareWithRedis(int count, LongFunction<List<Step>> commands) throws IOException {
     try (RedisServer redis = RedisServer.start()) {
-      compare(redis::connect, rounds, each -> CrossingCommands.ofRedis(each, COMMANDS_PER_ROUND));
+      compare(redis::connect, Math.max(1, count), commands);
     }
   }
 
@@ -94,10 +123,14 @@ class ShardsDiffTest {
     int complete = 0;
     for (int i = 0; i < count && differences.size() < DIFFERENCES_SHOWN; i++) {
       OracleRound round =
-          new OracleRound(oracle, this::connect, 2 + i % 2, i % 4 >= 2, false).ignoringForms();
+          new OracleRound(oracle, this::connect, 2 + i % 2, i % 4 >= 2, false)
+              .ignoringForms()
+              .comparingCounts();
       List<Step> steps = commands.apply(seed * 1_000_003 + i);
       try (RespClient theirs = listen(oracle);
-          RespClient ours = listen(this::connect)) {
+          RespClient ours = listen(this::connect);
+          RespClient theirMessages = subscribe(oracle);
+          RespClient ourMessages = subscribe(this::connect)) {
         Difference difference = round.play(steps);
         if (difference != null) {
           if (!differences.containsKey(difference.kind())) {
@@ -106,6 +139,9 @@ class ShardsDiffTest {
         } else if (round.compared() == steps.size()) {
           complete++;
           compareEvents(events(oracle, theirs), events(this::connect, ours), steps, differences);
+          List<Reply> expected = messages(oracle, theirMessages, 0);
+          assertIterableEquals(
+              expected, messages(this::connect, ourMessages, expected.size()), "seed " + seed);
         }
       }
     }
@@ -126,6 +162,31 @@ class ShardsDiffTest {
     listener.call("CONFIG", "SET", "notify-keyspace-events", "KAn").orFail();
     listener.call("PSUBSCRIBE", "__keyspace@*");
     return listener;
+  }
+
+  private static RespClient subscribe(Server server) throws IOException {
+    RespClient subscriber = server.connect();
+    subscriber.call("PSUBSCRIBE", AtomicBatches.CHANNEL_PREFIX + "*");
+    return subscriber;
+  }
+
+  /** Waits for that many messages, and returns all, by channel and then in their order. */
+  private static List<Reply> messages(Server server, RespClient subscriber, int awaited)
+      throws IOException {
+    List<Reply> messages = new ArrayList<>();
+    while (messages.size() < awaited) {
+      messages.add(subscriber.receive());
+    }
+    try (RespClient client = server.connect()) {
+      client.call("PUBLISH", AtomicBatches.CHANNEL_PREFIX, "end");
+    }
+    for (Reply next = subscriber.receive();
+        !next.items().getLast().text().equals("end");
+        next = subscriber.receive()) {
+      messages.add(next);
+    }
+    messages.sort(Comparator.comparing(message -> message.items().get(2).text()));
+    return messages;
   }
 
   /** The events by database and key. Those of different shards have no order. */
