@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One try to run some requests as a transaction: its order of commands, and its participants. */
 public final class Attempt {
+  /** Replies up to this size are kept even if the memory budget is overdrawn. */
+  private static final int SMALL_BYTES = 64 << 10;
+
   final AttemptId id;
   public final Age age;
 
@@ -264,6 +267,8 @@ public final class Attempt {
     heldBytes += bytes;
     if (heldBytes > host.limitBytes()) {
       fail(host.tooLarge());
+    } else if (bytes > SMALL_BYTES && host.shard().memory().budget().availableBytes() < 0) {
+      fail(CommandError.DOES_NOT_FIT);
     }
   }
 

@@ -189,6 +189,7 @@ public final class Drafts implements LocalDraft {
   private void run(Draft draft, DraftCall call) {
     long startMs = host.clockMs();
     List<Result> results = runner.run(draft, call);
+    table.replies.replied(draft, results);
     boolean wrote = draft.writes.getEffectsCount() > 0;
     Invariant.check(!wrote || draft.locking == Locking.EXCLUSIVE, "a write without its lock");
     answer(
@@ -249,7 +250,7 @@ public final class Drafts implements LocalDraft {
     if (call.prefetching) {
       return false;
     }
-    if (!isAdmitted(draft, call)) {
+    if (!table.replies.admits(draft) || !isAdmitted(draft, call)) {
       pollSoon();
       return false;
     }

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class LockTable implements KeyChangeListener {
   private static final int KEY_BYTES = 192;
 
+  final ReplyWindow replies;
+
   private final Host host;
   private final Runnable released;
   private final Map<AttemptId, Draft> drafts = new LinkedHashMap<>();
@@ -44,6 +46,7 @@ public final class LockTable implements KeyChangeListener {
 
   LockTable(Host host, Runnable released) {
     this.host = host;
+    replies = new ReplyWindow(host.limitBytes());
     this.released = released;
     host.shard().memory().budget().track(MemoryBudget.Use.REQUESTS, () -> heapBytes);
   }
@@ -194,6 +197,7 @@ public final class LockTable implements KeyChangeListener {
     drafts.remove(draft.id);
     listers.remove(draft);
     heapBytes -= draft.heapBytes;
+    replies.release(draft);
     for (DatabaseKey key : draft.keys) {
       forgetUser(key, draft);
     }
