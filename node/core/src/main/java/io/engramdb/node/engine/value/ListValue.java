@@ -76,6 +76,19 @@ public final class ListValue extends Value implements Lendable {
     chunkBytes -= chunk.sizeBytes();
   }
 
+  private void beginPush(Listpack chunk, ByteRange element, boolean atHead) {
+    if (chunks.loan != null) {
+      chunk.saveForPush(chunks.loan, element, atHead);
+    }
+    chunkBytes -= chunk.sizeBytes();
+  }
+
+  private void saveBounds(Listpack chunk) {
+    if (chunks.loan != null) {
+      chunk.saveBounds(chunks.loan);
+    }
+  }
+
   private void save(Listpack chunk) {
     if (chunks.loan != null) {
       chunk.saveTo(chunks.loan);
@@ -171,7 +184,7 @@ public final class ListValue extends Value implements Lendable {
       head = chunkBeside(head, false, limits);
       chunks.insert(0, head);
     } else {
-      beginChange(head);
+      beginPush(head, element, true);
     }
     head.prepend(element);
     chunkBytes += head.sizeBytes();
@@ -184,7 +197,7 @@ public final class ListValue extends Value implements Lendable {
       tail = chunkBeside(tail, true, limits);
       chunks.insert(chunks.count(), tail);
     } else {
-      beginChange(tail);
+      beginPush(tail, element, false);
     }
     tail.append(element);
     chunkBytes += tail.sizeBytes();
@@ -221,7 +234,8 @@ public final class ListValue extends Value implements Lendable {
     if (full == null) {
       return new Listpack();
     }
-    beginChange(full);
+    saveBounds(full);
+    chunkBytes -= full.sizeBytes();
     full.close();
     chunkBytes += full.sizeBytes();
     if (chunks.count() < CHUNKS_OF_LONG_LIST) {
@@ -255,7 +269,7 @@ public final class ListValue extends Value implements Lendable {
         left -= head.count();
         emptied++;
       } else {
-        save(head);
+        saveBounds(head);
         head.removeFirst(left);
         chunkBytes += head.sizeBytes();
         left = 0;
@@ -276,7 +290,7 @@ public final class ListValue extends Value implements Lendable {
         left -= tail.count();
         kept--;
       } else {
-        save(tail);
+        saveBounds(tail);
         tail.removeLast(left);
         chunkBytes += tail.sizeBytes();
         left = 0;

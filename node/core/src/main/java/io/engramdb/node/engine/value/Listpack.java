@@ -108,22 +108,61 @@ final class Listpack {
     return copy;
   }
 
-  /** Lets a loan share the array, so that the next change copies it. */
+  /** To be called before any change under a loan. The first one copies the array. */
   void saveTo(ValueLoan loan) {
-    if (loan.saveOnce(this, this::capture)) {
-      // A larger array usually holds one element, and is dropped instead of copied.
-      loan.charge(Math.min(bytes.length, MAX_CHUNK_BYTES));
+    saveBounds(loan).protect(loan);
+  }
+
+  /**
+   * As {@link #saveTo}, before an element is added at an end. Spare room takes it without a copy.
+   */
+  void saveForPush(ValueLoan loan, ByteRange element, boolean atHead) {
+    Original original = saveBounds(loan);
+    boolean usesSpareRoom =
+        atHead
+            ? start <= original.from
+                && start >= sizeOf(element.array(), element.offset(), element.length())
+            : end >= original.to;
+    if (!usesSpareRoom) {
+      original.protect(loan);
     }
   }
 
-  private Runnable capture() {
-    Listpack old = copy();
-    return () -> {
-      bytes = old.bytes;
-      start = old.start;
-      end = old.end;
-      count = old.count;
-    };
+  /**
+   * As {@link #saveTo}, before a change that overwrites no byte: a removal at an end, or closing.
+   */
+  Original saveBounds(ValueLoan loan) {
+    return (Original) loan.saveOnce(this, new Original());
+  }
+
+  /** The bytes that a loan needs to stay as they are. */
+  final class Original implements ValueLoan.Part {
+    private final byte[] array = bytes;
+    private final int from = start;
+    private final int to = end;
+
+    private void protect(ValueLoan loan) {
+      if (bytes == array) {
+        // A larger array usually holds one element or entry, and is dropped instead of copied.
+        loan.charge(Math.min(array.length, MAX_CHUNK_BYTES));
+        count = ~count();
+      }
+    }
+
+    /** The restored array counts as shared, because the loan's other state may use it too. */
+    @Override
+    public Runnable capture() {
+      int oldCount = count();
+      byte[] oldBytes = bytes;
+      int oldStart = start;
+      int oldEnd = end;
+      return () -> {
+        bytes = oldBytes;
+        start = oldStart;
+        end = oldEnd;
+        count = ~oldCount;
+      };
+    }
   }
 
   /** The array that copies share. It must not be changed. */

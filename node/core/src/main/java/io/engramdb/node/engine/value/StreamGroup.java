@@ -215,6 +215,7 @@ public final class StreamGroup {
     }
   }
 
+  /** Saves an entry to the stream's {@link ValueLoan} before it is added, changed or removed. */
   private void save(PendingEntry entry) {
     if (stream.loan != null) {
       stream.loan.save(() -> capture(entry));

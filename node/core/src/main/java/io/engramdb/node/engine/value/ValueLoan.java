@@ -127,15 +127,15 @@ public final class ValueLoan {
   /**
    * Saves a part before its first change. No other record may depend on its state.
    *
-   * @return false if a part of an equal owner is saved already
+   * @return the first part that was saved for an equal owner
    */
-  public boolean saveOnce(Object owner, Part part) {
-    if (byOwner().containsKey(owner)) {
-      return false;
+  public Part saveOnce(Object owner, Part part) {
+    if (byOwner().get(owner) instanceof Swap saved) {
+      return saved.part;
     }
     save(part);
     byOwner().put(owner, steps.getLast());
-    return true;
+    return part;
   }
 
   /** Saves bytes before they change. No other record may depend on the array's content. */
