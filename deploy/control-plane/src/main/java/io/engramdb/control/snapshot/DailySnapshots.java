@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +109,7 @@ public final class DailySnapshots {
     }
     List<SnapshotParts.Located> candidates =
         found.stream().filter(each -> unlisted.contains(each.stored().path())).toList();
-    for (List<SnapshotParts.Located> round : rounds(candidates)) {
+    for (List<SnapshotParts.Located> round : sets(candidates, topology.shards().size())) {
       Instant time = round.getFirst().time();
       String name = "automatic." + cluster.name() + "-" + NAME_TIME.format(time);
       List<Snapshot.Part> parts = SnapshotParts.match(round, topology);
@@ -130,6 +131,25 @@ public final class DailySnapshots {
         events.publish(cluster, "SnapshotComplete", "Snapshot " + name + " is complete.");
       }
     }
+  }
+
+  /**
+   * Groups the snapshots that shards took together, which have the same time, and then the others.
+   * Failed attempts may have left further snapshots in the same window.
+   */
+  static List<List<SnapshotParts.Located>> sets(List<SnapshotParts.Located> found, int shards) {
+    List<List<SnapshotParts.Located>> sets =
+        new ArrayList<>(
+            found.stream()
+                .collect(
+                    Collectors.groupingBy(
+                        SnapshotParts.Located::time, TreeMap::new, Collectors.toList()))
+                .values());
+    sets.removeIf(set -> set.size() != shards);
+    List<SnapshotParts.Located> others = new ArrayList<>(found);
+    sets.forEach(others::removeAll);
+    sets.addAll(rounds(others));
+    return sets;
   }
 
   /** Groups snapshots, oldest first, that different shards took in the same window. */

@@ -145,7 +145,10 @@ public record Restores(
   private RestoreRequest fromSnapshot(Snapshot snapshot, Staging staging) throws IOException {
     RestoreRequest repair =
         snapshot.automated() ? new WholeSnapshots(handles).repair(snapshot) : null;
-    return repair != null ? repair : RestoreRequest.of(List.of(staging.snapshot(snapshot)));
+    // Without a target, the parts agree, and any restore completes their prepares.
+    return repair != null && repair.target() != null
+        ? repair
+        : RestoreRequest.of(List.of(staging.snapshot(snapshot)));
   }
 
   private RestoreRequest fromArchive(RestoreSource.PointInTime point) {

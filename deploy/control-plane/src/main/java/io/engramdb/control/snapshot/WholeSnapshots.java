@@ -20,8 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps half transactions out of what is made from a snapshot. The shards take their daily
- * snapshots at different moments, so those of a cluster with transactions need its archive.
+ * Keeps half transactions out of what is made from a snapshot. Daily snapshots that the shards
+ * could not take together need the archive.
  */
 record WholeSnapshots(ClusterHandles handles) {
 
@@ -47,6 +47,10 @@ record WholeSnapshots(ClusterHandles handles) {
     }
     if (!snapshot.automated()) {
       return RestoreRequest.of(List.of(root));
+    }
+    if (cut.isConsistent()) {
+      String path = snapshot.parts().getFirst().path();
+      return new RestoreRequest(List.of(root), path, null, null, null, null);
     }
     handles.archive(snapshot.cluster());
     return RestoreRequest.at(root, Instant.ofEpochMilli(cut.newestSnapshotMs()));

@@ -1,6 +1,8 @@
 package io.engramdb.node.checkpoint;
 
+import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.base.UnsupportedFeatureVersionException;
+import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.rdb.KeyVisitor;
@@ -12,6 +14,7 @@ import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The AUX fields that precede the first key of an RDB file. No checksum has covered them yet. */
 @NullMarked
@@ -47,6 +50,14 @@ public final class FileHead {
   /** The rows of the states that change at execution. */
   public SavedStates states() {
     return reader.states();
+  }
+
+  /** The slots of which the file has all keys; null if it does not say. Call it only once. */
+  public @Nullable SlotSet slots() {
+    ShardSlots slots = reader.coveredSlots();
+    SlotSet owned = slots.owned();
+    ShardSlots.Move leaving = slots.leaving();
+    return owned == null || leaving == null ? owned : owned.plus(leaving.slots());
   }
 
   private static final class FirstKey extends IOException {

@@ -42,7 +42,9 @@ final class RestoreOptions {
   @Option(
       names = "--restore-snapshot",
       paramLabel = "PATH",
-      description = "another snapshot of that store than the newest, as engram snapshot list shows")
+      description =
+          "another snapshot of that store than the newest, as engram snapshot list shows;"
+              + " with several shards, any one of the set")
   @Nullable String snapshot;
 
   @Option(
@@ -85,6 +87,13 @@ final class RestoreOptions {
   @Nullable String keyPattern;
 
   @Option(
+      names = "--allow-partial-transactions",
+      description =
+          "with --restore: use the shards' snapshots even if they disagree about transactions and"
+              + " no archive aligns them, and name the transactions that may be incomplete")
+  boolean allowsPartialTransactions;
+
+  @Option(
       names = "--dry-run",
       description = "with --restore: print what would be done, and make no cluster")
   boolean dryRun;
@@ -96,6 +105,7 @@ final class RestoreOptions {
         "--occurrence needs --to-time or --before-command");
     boolean more =
         dryRun
+            || allowsPartialTransactions
             || Stream.of(snapshot, toTime, toPosition, beforeCommand, history, keyPattern)
                 .anyMatch(Objects::nonNull);
     if (urls.isEmpty()) {
@@ -108,6 +118,10 @@ final class RestoreOptions {
         parsed.size() == 1 || parsed.stream().noneMatch(RestoreFiles::isDirectory),
         "several addresses must be those of RDB files");
     boolean moment = isMoment();
+    require(
+        !(moment && allowsPartialTransactions),
+        "--allow-partial-transactions is for snapshots: a restore to a moment has whole"
+            + " transactions");
     require(!(moment && snapshot != null), "--restore-snapshot and a moment exclude each other");
     require(
         toPosition == null || (toTime == null && beforeCommand == null),
@@ -158,6 +172,7 @@ final class RestoreOptions {
         beforeCommand,
         history,
         keyPattern,
-        occurrence.value);
+        occurrence.value,
+        allowsPartialTransactions);
   }
 }

@@ -55,9 +55,13 @@ final class SnapshotOptions {
     return worst;
   }
 
+  StoreUrl root() {
+    return url(spec, store).withDataKey(key.file);
+  }
+
   private List<StoreUrl> stores(boolean includingRoot) throws CliException {
     try {
-      StoreUrl url = url(spec, store).withDataKey(key.file);
+      StoreUrl url = root();
       return includingRoot ? StoreRoot.storesToList(url) : ShardStores.of(url);
     } catch (IOException e) {
       throw new CliException(String.valueOf(e.getMessage()), e);

@@ -2,6 +2,7 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.restore.HistoryChoice;
 import io.engramdb.node.restore.PointInTime;
+import io.engramdb.node.restore.SetVerifier;
 import io.engramdb.snapshot.restore.RestorePlan;
 import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.store.SnapshotCheck;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,12 +30,16 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Read snapshots back, key by key, and compare them with their manifests.",
+      "With several shards, also check that their snapshots can be restored together.",
       "With --replay also: load the one before, apply the archived log up to this one, and arrive"
           + " at its digest."
     },
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {"0:all of them hold", "1:one does not hold or can't be read, or there is none"})
+    exitCodeList = {
+      "0:all of them hold",
+      "1:one does not hold or can't be read, a set would not restore, or there is none"
+    })
 final class SnapshotVerifyCommand implements Callable<Integer> {
   @Mixin SnapshotOptions options;
   @Mixin OutputOptions output;
@@ -55,6 +61,31 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CliException {
+    int exitCode = verifyEach();
+    return exitCode == ExitCode.OK ? verifySets() : exitCode;
+  }
+
+  private int verifySets() throws CliException {
+    List<SetVerifier.Failure> failures;
+    try {
+      failures = SetVerifier.verify(options.root(), all);
+    } catch (IOException e) {
+      throw new CliException(String.valueOf(e.getMessage()), e);
+    }
+    if (failures.isEmpty()) {
+      return ExitCode.OK;
+    }
+    output.result(
+        failures.stream()
+            .map(each -> Map.of("path", each.path(), "verdict", "failed", "reason", each.reason()))
+            .toList(),
+        failures.stream()
+            .map(each -> each.path() + ": FAILED: " + each.reason())
+            .collect(Collectors.joining("\n")));
+    return ExitCode.FAILED;
+  }
+
+  private int verifyEach() throws CliException {
     return options.runEach(
         store -> {
           List<Map<String, Object>> documents = new ArrayList<>();

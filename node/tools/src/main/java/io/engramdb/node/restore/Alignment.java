@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -75,14 +74,6 @@ final class Alignment {
         unread.add(new Removed(store, planner, removedMs));
       }
     }
-  }
-
-  /** The cut of plans that have no log, and so cannot move. */
-  ClusterCut ofSnapshots() throws IOException {
-    for (ShardPlan each : plans) {
-      cut.add(each.store(), Objects.requireNonNull(each.plan().base()));
-    }
-    return cut;
   }
 
   /**

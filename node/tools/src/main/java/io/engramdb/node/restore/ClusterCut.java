@@ -29,9 +29,12 @@ public final class ClusterCut {
 
   /** Cuts a shard at a snapshot, of which it reads only the head. */
   public void add(SnapshotStore store, StoredSnapshot snapshot) throws IOException {
-    SnapshotManifest manifest = snapshot.manifest();
+    add(snapshot.manifest(), recordsOf(store, snapshot));
+  }
+
+  void add(SnapshotManifest manifest, TransactionRecords head) {
     endAt(manifest.shard(), manifest.index());
-    put(manifest.shard(), recordsOf(store, snapshot));
+    put(manifest.shard(), head);
     newestSnapshotMs =
         Math.max(newestSnapshotMs, Math.max(manifest.timeMs(), manifest.createdMs()));
   }
@@ -83,7 +86,7 @@ public final class ClusterCut {
         || change.getMovesList().stream().anyMatch(this::lacks);
   }
 
-  private boolean lacks(Dependency dependency) {
+  boolean lacks(Dependency dependency) {
     UUID shard = StorageNames.uuidOf(dependency.getShard());
     return dependency.getIndex() > lastIndexes.getOrDefault(shard, TransactionRecords.WHOLE_LOG);
   }
@@ -96,8 +99,10 @@ public final class ClusterCut {
         : own.prepares().values().stream().filter(each -> isDecided(each.getId())).toList();
   }
 
-  private boolean isDecided(AttemptId id) {
+  /** A receipt proves a decision too, which matters only in a cut that is not consistent. */
+  boolean isDecided(AttemptId id) {
     TransactionRecords coordinator = records.get(StorageNames.uuidOf(id.getShard()));
-    return coordinator != null && coordinator.decisions().containsKey(id);
+    return (coordinator != null && coordinator.decisions().containsKey(id))
+        || records.values().stream().anyMatch(each -> each.receipts().contains(id));
   }
 }

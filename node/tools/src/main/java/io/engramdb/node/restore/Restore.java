@@ -40,20 +40,35 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
     List<String> lines = new ArrayList<>();
     List<StoreUrl> files = files(from, lines::add);
     files.forEach(each -> lines.add("load the file " + each));
-    if (files.isEmpty()) {
-      try (RestoreSource source = RestoreSource.open(stores(from.getFirst(), lines::add))) {
+    if (!files.isEmpty()) {
+      return lines;
+    }
+    List<StoreUrl> stores = stores(from.getFirst(), lines::add);
+    if (restoresSet(stores)) {
+      try (ClusterStore store = new ClusterStore(from.getFirst(), viewTime())) {
+        new SetPlanner(store, request, lines::add)
+            .plan()
+            .forEach(each -> lines.addAll(each.shard().plan().text()));
+      }
+    } else {
+      try (RestoreSource source = RestoreSource.open(stores)) {
         plans(source, lines::add).forEach(each -> lines.addAll(each.plan().text()));
       }
     }
     return lines;
   }
 
+  /** Whether the snapshots of several shards must be chosen together. */
+  private boolean restoresSet(List<StoreUrl> stores) throws IOException {
+    return request.target() == null
+        && stores.size() > 1
+        && (request.snapshot() != null || !SetPlanner.areIndependent(request.urls().getFirst()));
+  }
+
   /** Returns the store of each shard. */
   private List<StoreUrl> stores(StoreUrl from, Consumer<String> notes) throws IOException {
     List<StoreUrl> stores = StoreRoot.storesToRestore(from, request.target() != null, notes);
-    if (request.snapshot() == null
-        && request.history() == null
-        && !(request.target() instanceof RestoreTarget.Index)) {
+    if (request.history() == null && !(request.target() instanceof RestoreTarget.Index)) {
       return stores;
     }
     stores = RemovedShards.exclude(stores);
@@ -62,7 +77,7 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
           from
               + " is the store of "
               + stores.size()
-              + " shards: --restore-snapshot, --history and --to-position mean one of them");
+              + " shards: --history and --to-position mean one of them");
     }
     return stores;
   }
@@ -105,8 +120,15 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
     }
     List<Path> restored;
     List<StoreUrl> stores = stores(from.getFirst(), output::message);
-    try (RestoreSource source = RestoreSource.open(stores)) {
-      restored = fetchShards(source, directory, output);
+    if (restoresSet(stores)) {
+      try (ClusterStore store = new ClusterStore(from.getFirst(), viewTime())) {
+        List<Part> parts = new SetPlanner(store, request, output::message).plan();
+        restored = new ShardFetcher(request, keys, directory, output).fetchAll(parts);
+      }
+    } else {
+      try (RestoreSource source = RestoreSource.open(stores)) {
+        restored = fetchShards(source, directory, output);
+      }
     }
     SlotSet missing = SeedFile.missingSlots(restored, keys);
     if (!missing.isEmpty()) {
@@ -139,6 +161,9 @@ public record Restore(RestoreRequest request, KeyRing keys, @Nullable Instant sh
       files.add(fetcher.fetch(files.size(), new Part(each, List.of())));
       if (source.stores().size() > 1
           && ClusterCut.recordsOf(FileHead.read(files.getLast(), keys)).hasCommitted()) {
+        if (request.target() == null) {
+          throw new IOException("the store has just received newer snapshots; repeat the restore");
+        }
         if (viewTime() == null) {
           return fetcher.fetchAligned(source, plans, files.size());
         }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the path of a snapshot; null for the newest
  * @param target how far to replay the archived log; null for no replay
  * @param beforeCommand ends the replay before the last execution of this command
+ * @param allowsPartialTransactions restores snapshots that disagree, if no archive aligns them
  */
 public record RestoreRequest(
     List<StoreUrl> urls,
@@ -26,7 +27,8 @@ public record RestoreRequest(
     @Nullable String beforeCommand,
     @Nullable String history,
     @Nullable String keyPattern,
-    Occurrence occurrence) {
+    Occurrence occurrence,
+    boolean allowsPartialTransactions) {
 
   /** Refuses a time that occurred more than once. */
   public RestoreRequest(
@@ -36,7 +38,7 @@ public record RestoreRequest(
       @Nullable String beforeCommand,
       @Nullable String history,
       @Nullable String keyPattern) {
-    this(urls, snapshot, target, beforeCommand, history, keyPattern, Occurrence.ONLY);
+    this(urls, snapshot, target, beforeCommand, history, keyPattern, Occurrence.ONLY, false);
   }
 
   /** Restores RDB files, or the newest snapshot of each shard. */
@@ -62,13 +64,14 @@ public record RestoreRequest(
       keyed.add(needed ? candidate : url);
     }
     return new RestoreRequest(
-        keyed, snapshot, target, beforeCommand, history, keyPattern, occurrence);
-  }
-
-  /** The same keys as of a time, for snapshots that need the archive. */
-  RestoreRequest throughArchive(long timeMs) {
-    RestoreTarget time = new RestoreTarget.Time(timeMs);
-    return new RestoreRequest(urls, null, time, null, null, keyPattern, Occurrence.LAST);
+        keyed,
+        snapshot,
+        target,
+        beforeCommand,
+        history,
+        keyPattern,
+        occurrence,
+        allowsPartialTransactions);
   }
 
   private static RestoreRequest replay(StoreUrl store, RestoreTarget target) {

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /** The open snapshot stores that {@code engram up --restore} reads, one per shard. */
 record RestoreSource(List<SnapshotStore> stores) implements AutoCloseable {
 
+  static final String OWN_TIMES =
+      "each shard is restored to the time of its own snapshot; --to-time gives one moment";
+
   static RestoreSource open(List<StoreUrl> urls) throws IOException {
     RestoreSource source = new RestoreSource(new ArrayList<>());
     try {
@@ -49,25 +52,34 @@ record RestoreSource(List<SnapshotStore> stores) implements AutoCloseable {
     for (SnapshotStore store : stores.size() == 1 ? stores : neededForSnapshots(notes)) {
       StoredSnapshot base =
           path == null ? HistoryChoice.newest(store, "--restore-snapshot ") : store.get(path);
-      SnapshotManifest manifest = base.manifest();
-      String target = "as of " + Instant.ofEpochMilli(manifest.createdMs());
-      plans.add(
-          new ClusterPlanner.ShardPlan(
-              store,
-              new RestorePlan(
-                  base.history(), target, base, List.of(), manifest.index(), manifest.timeMs())));
-      SegmentHead end = path == null ? archiveEnd(store, manifest) : null;
-      if (end != null && end.recordsAfter() > manifest.records()) {
-        notes.accept(
-            "warning: %s has archived writes after its snapshot; --to-time newest restores them"
-                .formatted(store.description()));
+      plans.add(planOf(store, base));
+      if (path == null) {
+        warnOfLaterWrites(store, base.manifest(), notes);
       }
     }
     if (plans.size() > 1) {
-      notes.accept(
-          "each shard is restored to the time of its own snapshot; --to-time gives one moment");
+      notes.accept(OWN_TIMES);
     }
     return plans;
+  }
+
+  static ClusterPlanner.ShardPlan planOf(SnapshotStore store, StoredSnapshot base) {
+    SnapshotManifest manifest = base.manifest();
+    String target = "as of " + Instant.ofEpochMilli(manifest.createdMs());
+    return new ClusterPlanner.ShardPlan(
+        store,
+        new RestorePlan(
+            base.history(), target, base, List.of(), manifest.index(), manifest.timeMs()));
+  }
+
+  static void warnOfLaterWrites(
+      SnapshotStore store, SnapshotManifest manifest, Consumer<String> notes) {
+    SegmentHead end = archiveEnd(store, manifest);
+    if (end != null && end.recordsAfter() > manifest.records()) {
+      notes.accept(
+          "warning: %s has archived writes after its snapshot; --to-time newest restores them"
+              .formatted(store.description()));
+    }
   }
 
   /** A view of these stores, which needs no closing. */

@@ -2,7 +2,6 @@ package io.engramdb.node.restore;
 
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.restore.Alignment.Part;
-import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.restore.ClusterPlanner;
@@ -11,7 +10,6 @@ import io.engramdb.snapshot.store.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,20 +31,7 @@ record ShardFetcher(RestoreRequest request, KeyRing keys, Path directory, Restor
    */
   List<Path> fetchAligned(RestoreSource source, List<ClusterPlanner.ShardPlan> plans, int fetched)
       throws IOException {
-    Alignment alignment = new Alignment(source, plans);
-    List<Part> parts;
-    if (request.target() != null) {
-      parts = alignment.align(request.beforeCommand(), output::message);
-    } else {
-      ClusterCut snapshots = alignment.ofSnapshots();
-      if (!snapshots.isConsistent()) {
-        for (int i = 0; i < fetched; i++) {
-          Files.delete(fileOf(i));
-        }
-        return fetchThroughArchive(snapshots.newestSnapshotMs());
-      }
-      parts = plans.stream().map(each -> Part.of(each, snapshots)).toList();
-    }
+    List<Part> parts = new Alignment(source, plans).align(request.beforeCommand(), output::message);
     List<Path> files = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
       boolean stays = i < fetched && parts.get(i).equals(new Part(plans.get(i), List.of()));
@@ -55,19 +40,12 @@ record ShardFetcher(RestoreRequest request, KeyRing keys, Path directory, Restor
     return files;
   }
 
-  private List<Path> fetchThroughArchive(long timeMs) throws IOException {
-    String problem = "the shards' snapshots lie on different sides of transactions across shards";
-    output.message(problem + ", so the archive brings all to " + Instant.ofEpochMilli(timeMs));
-    try {
-      return new Restore(request.throughArchive(timeMs), keys).fetch(directory, output);
-    } catch (ArchiveException e) {
-      throw new IOException(
-          problem
-              + ". Restore a set from engram snapshot create, which needs no archive, or give"
-              + " --to-time. The archive cannot align these: "
-              + e.getMessage(),
-          e);
+  List<Path> fetchAll(List<Part> parts) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (Part each : parts) {
+      files.add(fetch(files.size(), each));
     }
+    return files;
   }
 
   private Path fileOf(int shard) {
@@ -78,7 +56,8 @@ record ShardFetcher(RestoreRequest request, KeyRing keys, Path directory, Restor
   private String write(Part part, Path to) throws IOException {
     SnapshotStore store = part.shard().store();
     RestorePlan plan = part.shard().plan();
-    if (request.target() == null && request.keyPattern() == null && part.decided().isEmpty()) {
+    boolean hasNoLog = request.target() == null && plan.base() != null && plan.segments().isEmpty();
+    if (hasNoLog && request.keyPattern() == null && part.decided().isEmpty()) {
       return RestoreSource.fetch(
           store, Objects.requireNonNull(plan.base()), to, keys.first(), output);
     }

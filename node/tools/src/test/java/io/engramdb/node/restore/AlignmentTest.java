@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.restore.Alignment.Part;
+import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Command;
@@ -25,9 +26,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -101,7 +104,10 @@ class AlignmentTest {
       } else {
         others.forEach(other -> change.addDependencies(onAllOf(other)));
         if (step == count) {
-          change.setDecision(Decision.newBuilder().setId(id));
+          change.setDecision(
+              Decision.newBuilder()
+                  .setId(id)
+                  .addAllParticipants(others.stream().map(log -> log.id).toList()));
           coordinator.append(timeMs, parts, change.build(), commands.getFirst());
         } else {
           coordinator.append(timeMs, parts, change.addForgotten(id).build());
@@ -246,6 +252,42 @@ class AlignmentTest {
         assertThrows(IOException.class, () -> RestoredKeys.of(request, temp)).toString();
     assertTrue(message.contains("engram snapshot create"), message);
     assertTrue(message.contains("there is no archived log"), message);
+  }
+
+  /** Each shard's snapshot follows any number of a transaction's six steps. */
+  @Test
+  void aForcedRestoreWarnsOfEveryHalfTransaction() throws IOException {
+    openAccounts();
+    Transaction transfer = transfer();
+    List<List<SnapshotSet.Member>> afterSteps = new ArrayList<>();
+    for (int steps = 0; steps <= 6; steps++) {
+      List<SnapshotSet.Member> members = new ArrayList<>();
+      for (BuiltLog log : logs) {
+        log.snapshot(1000L * (steps + 1));
+        members.add(SnapshotSet.Member.read(log.store, log.store.list().getFirst()));
+      }
+      afterSteps.add(members);
+      transfer.run(20);
+    }
+    for (int i = 0; i < 7 * 7 * 7; i++) {
+      int[] steps = {i % 7, i / 7 % 7, i / 49};
+      SnapshotSet set =
+          new SnapshotSet(
+              IntStream.range(0, 3).mapToObj(n -> afterSteps.get(steps[n]).get(n)).toList(),
+              List.of());
+      long parts =
+          IntStream.range(0, 3)
+              .filter(n -> steps[n] >= 3 + n || !set.parts().get(n).decided().isEmpty())
+              .count();
+      String text = String.join("\n", new UnsettledTransactions(set).describe());
+      String context = Arrays.toString(steps) + text;
+      assertEquals(set.agrees(), text.isEmpty(), context);
+      if (parts == 1 || parts == 2) {
+        boolean isOpen = set.members.stream().anyMatch(each -> each.records().openCount(true) > 0);
+        assertTrue(text.contains("lacks its log records"), context);
+        assertEquals(isOpen, text.contains("transaction " + Messages.nameOf(transfer.id)), context);
+      }
+    }
   }
 
   @ParameterizedTest
