@@ -1,5 +1,6 @@
 package io.engramdb.node.backup;
 
+import io.engramdb.node.backup.cut.CutStore;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Its own thread, which blocks; {@link #status} from any thread. The time comes in.
  */
-public final class SnapshotDay {
+public final class SnapshotDay implements CutStore.Series {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDay.class);
 
   /** Pause after an attempt that failed. */
@@ -58,6 +59,11 @@ public final class SnapshotDay {
 
     /** Whether this node is to make snapshots just now, and has what the primary has. */
     boolean isItsTurn();
+
+    /** Whether the shards take their snapshots together, so that this class only watches. */
+    default boolean takesPartInRounds() {
+      return false;
+    }
 
     /** Begins an own snapshot; null, or why it can't. */
     @Nullable String begin();
@@ -184,6 +190,10 @@ public final class SnapshotDay {
 
   private void work(LogArchive.History known, SnapshotWindow.Span span, long nowMs)
       throws IOException {
+    if (member.takesPartInRounds()) {
+      watch(known, span, nowMs);
+      return;
+    }
     boolean asked = askedBeginMs == span.beginMs();
     SnapshotStatus own = member.snapshots();
     if (asked && !own.hasEndedSince(savesWhenAsked)) {
@@ -205,9 +215,19 @@ public final class SnapshotDay {
     try (SnapshotStore store = opener.open()) {
       if (!isThere(store, known, span)) {
         // The state is that of this window, even if nothing has changed since the file was written.
-        upload(store, newest.withCreatedMs(Math.max(newest.createdMs(), span.beginMs())), newest);
+        applyRetention(store, publish(store, newest, Math.max(newest.createdMs(), span.beginMs())));
       }
       done(span);
+    }
+  }
+
+  private void watch(LogArchive.History known, SnapshotWindow.Span span, long nowMs)
+      throws IOException {
+    nextTryMs = nowMs + RETRY_MS;
+    try (SnapshotStore store = opener.open()) {
+      if (isThere(store, known, span)) {
+        done(span);
+      }
     }
   }
 
@@ -270,8 +290,24 @@ public final class SnapshotDay {
     return timeMs > tickMs + MAX_STAGGER_MS;
   }
 
-  private void upload(SnapshotStore store, SnapshotManifest manifest, SnapshotManifest own)
+  @Override
+  public SnapshotStore open() throws IOException {
+    return opener.open();
+  }
+
+  @Override
+  public void applyRetention(SnapshotStore store, StoredSnapshot newest) throws IOException {
+    RetentionPlan plan =
+        RetentionPlan.of(
+            store, settings.get().retentionDays(), newest.manifest().createdMs(), newest);
+    plan.text().forEach(line -> LOG.info("retention: {}", line));
+    plan.run(store);
+  }
+
+  @Override
+  public StoredSnapshot publish(SnapshotStore store, SnapshotManifest own, long createdMs)
       throws IOException {
+    SnapshotManifest manifest = own.withCreatedMs(createdMs);
     // A second name: the node deletes its older snapshots whenever it likes.
     Path file = directory.root().resolve("upload-" + UUID.randomUUID() + ".tmp");
     status = status.uploading(true);
@@ -281,10 +317,7 @@ public final class SnapshotDay {
           store.publishVerified(SnapshotSeries.AUTOMATIC, manifest, directory.content(file));
       status = status.stored(manifest.createdMs());
       LOG.info("snapshot {} is in {}, read back and equal", stored.path(), store.description());
-      RetentionPlan plan =
-          RetentionPlan.of(store, settings.get().retentionDays(), manifest.createdMs(), stored);
-      plan.text().forEach(line -> LOG.info("retention: {}", line));
-      plan.run(store);
+      return stored;
     } finally {
       status = status.uploading(false);
       Files.deleteIfExists(file);

@@ -1,5 +1,8 @@
 package io.engramdb.node.backup;
 
+import io.engramdb.node.backup.cut.CutPeers;
+import io.engramdb.node.backup.cut.CutStore;
+import io.engramdb.node.backup.cut.DailyCut;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.checkpoint.SnapshotSettings;
 import io.engramdb.node.command.SnapshotStatus;
@@ -14,9 +17,11 @@ import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.retention.SnapshotWindow;
 import java.util.UUID;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +54,10 @@ public final class StoreDay implements AutoCloseable {
 
   private final long shiftMs;
   private final @Nullable SnapshotDay day;
+  private final @Nullable SnapshotWindow daily;
+  private final ShardScheduler scheduler;
+  private final SnapshotSettings snapshots;
+  private volatile @Nullable DailyCut cut;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("snapshot-store").daemon().factory());
@@ -65,6 +74,8 @@ public final class StoreDay implements AutoCloseable {
     this.durable = durable;
     this.rotation = rotation;
     this.guard = guard;
+    this.scheduler = scheduler;
+    this.snapshots = snapshots;
     shard = new ShardQuestion(scheduler);
     shiftMs = shiftMs();
     int days = (int) configuration.number("snapshot-retention-days");
@@ -72,10 +83,12 @@ public final class StoreDay implements AutoCloseable {
     String window = configuration.text("snapshot-window");
     if (store.isEmpty() || window.isEmpty() || days == 0) {
       day = null;
+      daily = null;
       return;
     }
     StoreUrl url = parsed("snapshot-store", () -> StoreUrl.parse(store));
     SnapshotWindow daily = parsed("snapshot-window", () -> SnapshotWindow.parse(window));
+    this.daily = daily;
     day =
         new SnapshotDay(
             () -> {
@@ -109,7 +122,37 @@ public final class StoreDay implements AutoCloseable {
     }
   }
 
+  /** Lets the shard take its snapshots together with others. Null without daily snapshots. */
+  public @Nullable DailyCut joinRounds(CutPeers peers, LongSupplier requestTimeoutMs) {
+    if (day != null) {
+      CutStore store = new CutStore(snapshots.shard(), snapshots.directory(), day);
+      cut =
+          new DailyCut(
+              new DailyCut.Parts(
+                  durable, scheduler, peers, store, this::execute, this::nowMs, requestTimeoutMs));
+    }
+    return cut;
+  }
+
+  private void execute(Runnable task) {
+    try {
+      thread.execute(guard.apply(task));
+    } catch (RejectedExecutionException closed) {
+      // The member is stopping, and its round goes on without it.
+    }
+  }
+
+  /** Runs on the shard thread, because an upload blocks the store's. */
+  private void tickRounds() {
+    DailyCut rounds = cut;
+    if (rounds != null && daily != null && !thread.isShutdown()) {
+      rounds.tick(daily.at(nowMs()));
+      scheduler.schedule(this::tickRounds, INTERVAL_MS);
+    }
+  }
+
   public void start() {
+    scheduler.execute(this::tickRounds);
     SnapshotDay present = day;
     if (present != null) {
       thread.scheduleWithFixedDelay(
@@ -121,7 +164,10 @@ public final class StoreDay implements AutoCloseable {
   }
 
   public SnapshotStoreStatus status() {
-    return day == null ? SnapshotStoreStatus.NONE : day.status();
+    SnapshotStoreStatus own = day == null ? SnapshotStoreStatus.NONE : day.status();
+    DailyCut rounds = cut;
+    String failure = rounds == null ? "" : rounds.primary.failure();
+    return failure.isEmpty() ? own : own.failed(failure);
   }
 
   @Override
@@ -138,6 +184,12 @@ public final class StoreDay implements AutoCloseable {
             Genesis genesis = durable.genesis();
             return genesis == null ? null : genesis.incarnation();
           });
+    }
+
+    @Override
+    public boolean takesPartInRounds() {
+      DailyCut rounds = cut;
+      return rounds != null && shard.ask(rounds::isNeeded);
     }
 
     @Override

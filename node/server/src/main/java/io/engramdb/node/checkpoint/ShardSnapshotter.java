@@ -113,6 +113,7 @@ public final class ShardSnapshotter {
   /** Since when a primary has lacked one for longer than the others have patience; -1: not. */
   private long leftSinceMs = -1;
 
+  private long deferredUntilMs = Long.MIN_VALUE;
   private long failedMs = -RETRY_MS;
   private boolean lastFailed;
   private long lastSavedMs;
@@ -312,11 +313,17 @@ public final class ShardSnapshotter {
     boolean dueByTime = isDueByReplayTime(leads, nowMs);
     if ((dueByTime || (limit > 0 && bytesSince >= limit && itsTurn))
         && pressure.allowsScheduledSnapshot()
+        && (nowMs >= deferredUntilMs || shard.limits().logDiskLow)
         && run == null
         && wantedUntilMs == 0
         && nowMs - failedMs >= RETRY_MS) {
       start();
     }
+  }
+
+  /** Begins no snapshot by itself for so long, unless the log's disk is low. */
+  public void defer(long durationMs) {
+    deferredUntilMs = shard.time().steadyMs() + durationMs;
   }
 
   private boolean isDueByReplayTime(boolean leads, long nowMs) {

@@ -351,6 +351,13 @@ public final class DurableShard {
     return snapshotter == null ? NO_SNAPSHOTS : snapshotter.startNext();
   }
 
+  /** Keeps snapshots for compaction out of the way of one that must begin at a given moment. */
+  public void deferSnapshots(long durationMs) {
+    if (snapshotter != null) {
+      snapshotter.defer(durationMs);
+    }
+  }
+
   public Cancelled cancelSnapshot() {
     return snapshotter == null ? Cancelled.NOTHING : snapshotter.cancel();
   }

@@ -5,12 +5,14 @@ import io.engramdb.node.backup.FinalSnapshot;
 import io.engramdb.node.backup.StoreArchive;
 import io.engramdb.node.backup.StoreDay;
 import io.engramdb.node.backup.StoreOpener;
+import io.engramdb.node.backup.cut.DailyCut;
 import io.engramdb.node.checkpoint.ArchiveHold;
 import io.engramdb.node.checkpoint.SnapshotSettings;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.extension.Peers;
 import io.engramdb.node.shard.ShardScheduler;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -52,6 +54,21 @@ record BackupAssembly(StoreDay daily, StoreArchive archive, FinalSnapshot finalS
   private static BackupRotation rotation(LogSettings now) {
     return new BackupRotation(
         now.self().name(), now.keepers(), !now.others(MemberSetting.Role.DATA).isEmpty());
+  }
+
+  /** Lets shards that can call each other take their daily snapshots together. */
+  void connect(ShardContext context, StorageAssembly storage, Peers peers) throws ConfigException {
+    Configuration configuration = context.configuration();
+    if (!context.clusterEnabled()
+        || (!ClusterTrust.isLaneTrusted(configuration)
+            && ClusterTrust.secret(configuration).isEmpty())) {
+      return;
+    }
+    CutCalls calls = new CutCalls(peers, storage.members()::now);
+    DailyCut cut = daily.joinRounds(calls, () -> configuration.number("endpoint-timeout-ms"));
+    if (cut != null) {
+      calls.serve(cut);
+    }
   }
 
   void start() {

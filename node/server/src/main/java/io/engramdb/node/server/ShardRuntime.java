@@ -69,6 +69,7 @@ final class ShardRuntime {
     replication = ReplicationAssembly.create(context, storage, clients);
     ShardPicture status = newStatus();
     storage.shard().limits().replicasOnline = status::replicasOnline;
+    backups.connect(context, storage, peers.asPeers(context, storage, status));
     slots =
         SlotAssembly.create(context, storage, peers, clients, replication.sources(), status, tls);
     CatalogAssembly.install(context, storage, peers, clients, status.shardId());

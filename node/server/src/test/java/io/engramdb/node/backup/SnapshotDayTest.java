@@ -68,6 +68,7 @@ class SnapshotDayTest {
 
   /** A node that makes its snapshots at once. */
   private final class FakeMember implements SnapshotDay.Member {
+    boolean inRounds;
     final SnapshotDirectory directory;
     final SnapshotDay day;
     @Nullable UUID incarnation = INCARNATION;
@@ -90,6 +91,11 @@ class SnapshotDayTest {
     @Override
     public @Nullable UUID incarnation() {
       return incarnation;
+    }
+
+    @Override
+    public boolean takesPartInRounds() {
+      return inRounds;
     }
 
     @Override
@@ -197,6 +203,19 @@ class SnapshotDayTest {
     live(24 * 60, primary, first, second);
     assertEquals(2, stored().size());
     assertEquals(0, primary.day.status().missedWindows());
+  }
+
+  @Test
+  void aShardThatTakesPartInRoundsUploadsNothingAlone() throws IOException {
+    FakeMember member = new FakeMember("a", 0);
+    member.inRounds = true;
+    for (int i = 0; i < 48; i++) {
+      // As for compaction, or BGSAVE.
+      member.begin();
+      live(30, member);
+    }
+    assertEquals(List.of(), stored());
+    assertEquals(1, member.day.status().missedWindows());
   }
 
   @Test

@@ -17,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -39,6 +41,7 @@ final class SimSnapshots {
 
   private final SimWorld world;
   private final Path root;
+  private final Map<SimNode, SnapshotDirectory> openDirectories = new HashMap<>();
   private long stalledUntilNs;
   private SimDisks disks = new SimDisks();
   private long logSizeBytes = LOG_SIZE_BYTES;
@@ -78,8 +81,14 @@ final class SimSnapshots {
     }
   }
 
+  /** The instance that the node's process uses. */
+  SnapshotDirectory openDirectoryOf(SimNode node) {
+    return openDirectories.get(node);
+  }
+
   SnapshotSettings settings(SimNode node, SimScheduler scheduler, Random random) {
     SnapshotDirectory directory = directory(node);
+    openDirectories.put(node, directory);
     long[] busyUntilNs = {0};
     return new SnapshotSettings(
         directory,

@@ -213,8 +213,7 @@ class RestoreSimulationTest {
   }
 
   /** Returns the strings with which a restore seeds a new shard. */
-  private static Map<String, String> restore(RestoreRequest request, Path parent)
-      throws IOException {
+  static Map<String, String> restore(RestoreRequest request, Path parent) throws IOException {
     Path directory = Files.createTempDirectory(parent, "restored");
     Path node = directory.resolve("node");
     SeedFile.plant(
@@ -243,7 +242,7 @@ class RestoreSimulationTest {
   }
 
   /** With one write of a request, a restore must have its other writes and what it has read. */
-  private static List<String> violations(TransactionCluster run, Map<String, String> strings) {
+  static List<String> violations(TransactionCluster run, Map<String, String> strings) {
     List<String> found = new ArrayList<>();
     Map<String, List<String>> included = new HashMap<>();
     for (String key : DURABLE) {
