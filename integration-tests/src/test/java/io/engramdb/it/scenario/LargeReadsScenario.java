@@ -45,6 +45,7 @@ class LargeReadsScenario {
     try (Cluster cluster = Cluster.start(options);
         RespClient client = cluster.connect(endpoint, REPLY_LIMIT);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      client.call("CONFIG", "SET", "endpoint-timeout-ms", "" + REPLY_LIMIT.toMillis()).orFail();
       for (int i = 0; i < KEYS; i++) {
         mget.add("k" + i);
         client.call("SET", mget.getLast(), VALUE).orFail();

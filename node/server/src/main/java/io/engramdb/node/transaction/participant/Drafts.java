@@ -329,6 +329,15 @@ public final class Drafts implements LocalDraft {
     }
   }
 
+  private void endWait(Draft draft, DraftCall call) {
+    if (draft.keys.isEmpty() && !table.replies.admits(draft)) {
+      // A new attempt keeps its age, and its wait for memory does not count as one for a lock.
+      table.close(draft);
+    } else {
+      answer(draft, call, Reply.newBuilder().setStatus(Status.WAITING));
+    }
+  }
+
   /** Answers the calls that have waited long, and drops the drafts of silent coordinators. */
   public void tick() {
     long nowMs = host.clockMs();
@@ -336,7 +345,7 @@ public final class Drafts implements LocalDraft {
       DraftCall call = draft.call();
       if (call != null) {
         if (nowMs - call.arrivedMs > Timeouts.CALL_WAIT_MS) {
-          answer(draft, call, Reply.newBuilder().setStatus(Status.WAITING));
+          endWait(draft, call);
         }
       } else if (nowMs - draft.usedMs() > SILENCE_MS) {
         table.close(draft);
