@@ -10,6 +10,7 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.TransactionState.Queued;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -61,7 +62,10 @@ public final class SlotCheck implements AdmissionCheck {
   @Override
   public @Nullable CommandError refuse(CommandSpec spec, Args request, ClientState client) {
     if (client.database != 0 && !client.transaction.open && spec.usesDatabase()) {
-      return judgeDatabase(client.database, spec.isWrite(), client);
+      // Any node answers a label query, by asking the shards.
+      return spec.routing().policy() == Routing.Policy.ANYWHERE
+          ? null
+          : judgeDatabase(client.database, spec.isWrite(), client);
     }
     boolean exec = isExec(spec, client);
     if (spec.keys().isEmpty() && !exec) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.timeseries;
 
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandHandler;
 import io.engramdb.node.command.CommandTable;
@@ -39,6 +40,7 @@ public record LabelCommands(Handler handler) implements CommandFamily {
             handler.execute(context, new LabelQuery(kind, args, context.memory()::reserve), reply);
     table
         .read(name, since, arity, List.of(), parsing)
+        .flags(CommandFlag.WHOLE_DATABASE)
         .add(Traits.KEYLESS, Routing.ANY_NODE.forWholeCluster().showingKey());
   }
 }

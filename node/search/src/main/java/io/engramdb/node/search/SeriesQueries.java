@@ -39,7 +39,10 @@ record SeriesQueries(SearchNode node) implements CommandFamily {
 
   private void execute(ExecutionContext context, LabelQuery query, ReplyWriter reply) {
     if (!context.mayDefer()) {
-      Inline.requireAllData(node, context);
+      // A transaction or script in a further database runs on the shard that has it all.
+      if (context.client().database == 0) {
+        Inline.requireAllData(node, context);
+      }
       query.run(context, reply);
       return;
     }

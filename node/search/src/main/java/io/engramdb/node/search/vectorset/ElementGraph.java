@@ -52,6 +52,26 @@ final class ElementGraph {
     nodes.step();
   }
 
+  void complete(Branch root) {
+    while (hasWork()) {
+      step(root);
+    }
+  }
+
+  /** Goes from one version of the set to another, which differs only in these names. */
+  void follow(Branch names, Branch from, Branch to) {
+    Cursor cursor = new Cursor(names);
+    for (Element each = cursor.next(); each != null; each = cursor.next()) {
+      Element before = from.find(each.name);
+      Element after = to.find(each.name);
+      if (after != null) {
+        put(after, before);
+      } else if (before != null) {
+        remove(before);
+      }
+    }
+  }
+
   private void takeIn(@Nullable Element next) {
     reached = next == null ? null : next.name;
     if (next != null) {

@@ -4,6 +4,7 @@ import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A view of a set that also saves a graph, in the form that Redis needs: every link is mutual, and
@@ -15,40 +16,39 @@ final class LinkedSet extends ModuleValue {
 
   private final VectorSetValue set;
 
-  /** The set needs no upkeep. */
-  LinkedSet(VectorSetValue set) {
-    this.set = set;
-  }
+  private final int[][][] links;
 
-  @Override
-  public void save(ModuleOutput out) {
-    ElementGraph graph = completeGraph();
-    int[][][] links = new int[graph.nodes.end()][][];
+  /** The elements of each node that is in use. */
+  private final @Nullable Subtree[] holders;
+
+  /** Completes the set's graph, and does not follow its later changes. */
+  LinkedSet(VectorSetValue set, ElementGraph graph) {
+    this.set = set;
+    graph.complete(set.root());
+    links = new int[graph.nodes.end()][][];
     Arrays.setAll(links, graph.nodes::neighbours);
     for (int node = 0; node < links.length; node++) {
       for (int level = 0; level < links[node].length; level++) {
         makeMutual(links, node, level);
       }
     }
+    holders = new Subtree[links.length];
+    for (int node = 0; node < links.length; node++) {
+      holders[node] = links[node].length > 0 ? graph.elementsOf(node) : null;
+    }
+  }
+
+  @Override
+  public void save(ModuleOutput out) {
     StoredForm.writeHeader(set, out);
     int freeId = links.length;
     for (int node = 0; node < links.length; node++) {
-      if (links[node].length > 0) {
-        Subtree elements = graph.elementsOf(node);
+      Subtree elements = holders[node];
+      if (elements != null) {
         writeChain(elements, node, links[node], freeId, out);
         freeId += elements.size() - 1;
       }
     }
-  }
-
-  /** A small set gets a graph only for the moment. */
-  private ElementGraph completeGraph() {
-    ElementGraph own = set.graph();
-    ElementGraph graph = own == null ? new ElementGraph(set.shape, set.root()) : own;
-    while (graph.hasWork()) {
-      graph.step(set.root());
-    }
-    return graph;
   }
 
   /** Adds the reverse of each link, or drops a link to a hub unless it is the node's last. */
@@ -72,7 +72,7 @@ final class LinkedSet extends ModuleValue {
     Cursor cursor = new Cursor(elements);
     int id = node;
     int nextId = freeId;
-    int[][] levels = links;
+    int[][] levels = links.clone();
     for (Element element = cursor.next(); element != null; element = cursor.next()) {
       if (cursor.peek() != null) {
         levels[0] = append(levels[0], nextId);

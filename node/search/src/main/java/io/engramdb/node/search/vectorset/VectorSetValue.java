@@ -161,11 +161,18 @@ final class VectorSetValue extends ModuleValue implements Lendable {
 
   @Override
   public boolean needsUpkeep() {
+    if (original != null) {
+      return original.needsUpkeep();
+    }
     return graph == null ? size() >= MIN_GRAPH_ELEMENTS : graph.hasWork();
   }
 
   @Override
   public void upkeep() {
+    if (original != null) {
+      original.upkeep();
+      return;
+    }
     if (graph == null) {
       graph = new ElementGraph(shape, root);
     }
@@ -177,7 +184,20 @@ final class VectorSetValue extends ModuleValue implements Lendable {
     while (needsUpkeep()) {
       upkeep();
     }
-    return new LinkedSet(this);
+    ElementGraph shared = indexed().graph;
+    if (shared == null) {
+      // A small set gets a graph only for the moment.
+      return new LinkedSet(this, new ElementGraph(shape, root));
+    }
+    if (changed == null) {
+      return new LinkedSet(this, shared);
+    }
+    // A draft's copy borrows the live graph, because building its own would take far longer.
+    shared.follow(changed, indexed().root, root);
+    LinkedSet linked = new LinkedSet(this, shared);
+    shared.follow(changed, root, indexed().root);
+    shared.complete(indexed().root);
+    return linked;
   }
 
   @Override
