@@ -167,6 +167,11 @@ public final class Keyspace {
     return owner.access().count(entry.access(), owner.nowMs());
   }
 
+  /** Counts a read that was answered from a copy of the entry. */
+  public void noteReadOfCopy(Entry entry) {
+    entry.setAccess(owner.access().read(entry.access(), owner.nowMs()));
+  }
+
   /** Makes an entry look as if nobody had used it for so long. */
   public void setIdleSeconds(Entry entry, long seconds) {
     if (!owner.access().policy.countsAccesses()) {

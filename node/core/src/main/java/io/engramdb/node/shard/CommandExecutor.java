@@ -355,9 +355,12 @@ public final class CommandExecutor implements TransactionPort {
   public void finishSpanning(SpanningReply result, ClientState client, ReplyWriter reply) {
     outcome.clear();
     tracker.beginCommand();
+    int mark = reply.mark();
     resuming = true;
     result.write(reply);
     resuming = false;
+    repliedAcrossShards(
+        Objects.requireNonNull(client.lastCommand), result.request(), client, reply.mark() - mark);
     if (client.tracking != null && client.tracking.untrackable != null) {
       // Sends the invalidation that a handler has asked for.
       tracker.changes().ran(Objects.requireNonNull(client.lastCommand), result.request(), client);
@@ -389,6 +392,31 @@ public final class CommandExecutor implements TransactionPort {
       CommandSpec spec, Args args, ClientState client, long nanos, @Nullable CommandError error) {
     commandCount++;
     listener.executed(spec, args, client, nanos, error);
+  }
+
+  /**
+   * Checks the login and permissions of a client that was blocked across shards. Counts a refusal.
+   */
+  public @Nullable CommandError refuseResumed(CommandSpec spec, Args args, ClientState client) {
+    CommandError refusal = refuseByChecks(spec, args, client);
+    // Wherever its slots are by now, the coordinator finishes the command.
+    client.spansShards = true;
+    if (refusal == null
+        || !(refusal.code().equals("NOPERM") || refusal.equals(CommandError.NO_AUTH))) {
+      return null;
+    }
+    listener.rejected(spec, refusal);
+    return refusal;
+  }
+
+  /** Offers a command that has run across shards to the logs of large requests and replies. */
+  public void repliedAcrossShards(CommandSpec spec, Args args, ClientState client, int replyBytes) {
+    listener.replied(spec, args, client, replyBytes);
+  }
+
+  /** Null while neither hot keys nor slots are measured. */
+  public @Nullable CommandMeter meter() {
+    return meter;
   }
 
   /** Offers the slow log a time that it would otherwise miss. */

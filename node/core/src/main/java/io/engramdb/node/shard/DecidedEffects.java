@@ -13,6 +13,7 @@ import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader.Effect;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +42,14 @@ public final class DecidedEffects extends HandlerContext {
    * Puts a change of state and the effects into one record. The caller then ends the run.
    *
    * @param noLoopClients for each effect, the client that gets no invalidation for it, or 0
+   * @param touches for each effect, whether it counts as an access to its keys
    * @return false if a value could not be read from flash, so that nothing is logged
    */
   public boolean apply(
       @Nullable StateChange change,
       List<Effect> effects,
       IntToLongFunction noLoopClients,
+      IntPredicate touches,
       Provenance provenance) {
     shard.beginTurn();
     RecordBuffer record = pipeline.recorder();
@@ -63,6 +66,7 @@ public final class DecidedEffects extends HandlerContext {
     try {
       for (int i = 0; i < effects.size(); i++) {
         actFor(noLoopClients.applyAsLong(i));
+        client.noTouch = !touches.test(i);
         apply(effects.get(i), record);
       }
     } catch (ColdReadException unreadable) {
@@ -91,7 +95,7 @@ public final class DecidedEffects extends HandlerContext {
     Args args = Args.of(effect.words());
     CommandSpec spec = Objects.requireNonNull(shard.commandTable().resolve(args));
     client.database = effect.database();
-    keyspaces.beginCommand(nowMs(), ExpiryMode.REPLAY, true);
+    keyspaces.beginCommand(nowMs(), ExpiryMode.REPLAY, !client.noTouch);
     invoke(spec, args, reply);
     CommandError error = reply.takeError();
     if (error != null) {

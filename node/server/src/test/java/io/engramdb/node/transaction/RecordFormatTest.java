@@ -3,12 +3,14 @@ package io.engramdb.node.transaction;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.records.TransactionRecords;
+import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Decision;
 import io.engramdb.node.transaction.v1.Prepare;
 import java.io.IOException;
@@ -68,5 +70,12 @@ class RecordFormatTest {
     assertEquals(Map.of(SECOND, 58L, "3".repeat(40), 43L), end.dependencies());
     assertEquals(
         List.of(TransactionRecords.dependency(SECOND, 75)), end.rows().getLast().getMovesList());
+  }
+
+  @Test
+  void aStoredEffectKeepsNoTouch() throws IOException {
+    Command effect = Command.parseFrom(HexFormat.of().parseHex("1204494e4352120161a00101"));
+    assertEquals("INCR", effect.getWords(0).toStringUtf8());
+    assertTrue(effect.getNoTouch());
   }
 }

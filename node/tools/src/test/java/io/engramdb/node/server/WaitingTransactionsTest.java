@@ -256,6 +256,7 @@ class WaitingTransactionsTest {
                         StateChange.of(TransactionRecords.of(shard.keyspaces()), change),
                         List.of(),
                         _ -> 0,
+                        _ -> true,
                         Provenance.METADATA));
   }
 

@@ -1,12 +1,15 @@
 package io.engramdb.node.transaction.commands;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.RequestKeys;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Crossing;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.value.ValueType;
+import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Resp;
@@ -48,6 +51,7 @@ final class BlockedCommand {
   private final Age age;
   private final UnaryOperator<KeyWait> onBlocking;
   private Invocation command;
+  private BlockedState state = BlockedState.READY;
   private boolean hasBlocked;
   private long deadlineMs = Long.MAX_VALUE;
   private @Nullable Job<?> job;
@@ -71,10 +75,49 @@ final class BlockedCommand {
     return hasBlocked;
   }
 
+  /** Whether the statistics have counted it as a rejected call. */
+  boolean wasRejected() {
+    return state == BlockedState.REJECTED;
+  }
+
+  private void enter(BlockedState next) {
+    if (!state.canTransitionTo(next)) {
+      Invariant.check(false, "illegal transition of a blocked command " + state + " -> " + next);
+    }
+    state = next;
+  }
+
+  private void end(Answer answer) {
+    enter(BlockedState.ENDED);
+    result.complete(answer);
+  }
+
+  private void fail(RuntimeException reason) {
+    if (!state.isFinal()) {
+      enter(BlockedState.ENDED);
+      result.completeExceptionally(reason);
+    }
+  }
+
   void tryOnce() {
-    if (result.isDone()) {
+    if (!state.isFinal()) {
+      Faults.guard(this::checkAndTry, this::fail);
+    }
+  }
+
+  private void checkAndTry() {
+    CommandError refusal =
+        hasBlocked
+            ? host.shard()
+                .executor()
+                .refuseResumed(command.spec(), command.args(), command.client())
+            : null;
+    if (refusal != null) {
+      enter(BlockedState.REJECTED);
+      result.complete(Answer.of(EncodedReply.error(refusal)));
       return;
     }
+    enter(BlockedState.TRYING);
     if (command.spec().crossing().way() == Crossing.Way.FIRST_FOUND) {
       tryPop();
     } else {
@@ -85,15 +128,9 @@ final class BlockedCommand {
 
   /** Finds a key without locks, and pops from that one alone. */
   private void tryPop() {
-    Answer none;
-    try {
-      none = requests.crossings.withoutData(command);
-    } catch (CommandError error) {
-      result.completeExceptionally(error);
-      return;
-    }
+    Answer none = requests.crossings.withoutData(command);
     if (none.blocked() == null) {
-      result.complete(none);
+      end(none);
       return;
     }
     submit(
@@ -108,30 +145,35 @@ final class BlockedCommand {
         attempt -> Pops.popFrom(attempt, command, key),
         answer -> {
           if (Resp.isNil(answer.reply())) {
+            enter(BlockedState.READY);
             tryOnce();
           } else {
-            result.complete(answer);
+            end(answer);
           }
         });
   }
 
   private <T> void submit(
       Job.Mode mode, Function<Attempt, CompletableFuture<T>> work, Consumer<T> next) {
-    if (result.isDone()) {
-      return;
-    }
     Job<T> started =
         new Job<>(
             mode, Set.of(), 0, age, attempt -> attempt.inOrder(true, () -> work.apply(attempt)));
     job = started;
-    host.after(started.result, next, result::completeExceptionally);
+    host.after(
+        started.result,
+        value -> {
+          if (!state.isFinal()) {
+            next.accept(value);
+          }
+        },
+        this::fail);
     requests.submit(started);
   }
 
   private void answered(Answer answer) {
     Answer.Blocked blocked = answer.blocked();
-    if (blocked == null || result.isDone()) {
-      result.complete(answer);
+    if (blocked == null) {
+      end(answer);
       return;
     }
     command = command.with(blocked.again(), true);
@@ -146,11 +188,11 @@ final class BlockedCommand {
 
   private boolean endsInsteadOfWaiting() {
     if (stopReason != null) {
-      result.completeExceptionally(stopReason);
+      fail(stopReason);
     } else if (host.clockMs() >= deadlineMs) {
-      result.complete(Answer.of(Resp.nilArray(command.caller().getProtocol())));
+      end(Answer.of(Resp.nilArray(command.caller().getProtocol())));
     }
-    return result.isDone();
+    return state.isFinal();
   }
 
   /** The endpoint keeps the deadline, and brings it along if it repeats the request. */
@@ -165,6 +207,7 @@ final class BlockedCommand {
   }
 
   private void await(Answer.Blocked blocked) {
+    enter(BlockedState.WAITING);
     long againInMs = blocked.againInMs() < 0 ? MAX_BELL_MS : blocked.againInMs();
     long waitMs = Math.min(deadlineMs - host.clockMs(), Math.min(againInMs, MAX_BELL_MS));
     CompletableFuture<Status> rung = new CompletableFuture<>();
@@ -174,11 +217,10 @@ final class BlockedCommand {
     bells.forEach(
         (shard, bell) -> {
           Request request = Messages.request(Kind.BELL, id).setBell(bell).build();
-          var _ =
-              requests
-                  .calls
-                  .call(shard, request, waitMs + BELL_GRACE_MS)
-                  .thenAccept(reply -> rung.complete(reply.getStatus()));
+          host.whenDone(
+              requests.calls.call(shard, request, waitMs + BELL_GRACE_MS),
+              reply -> rung.complete(reply.getStatus()),
+              this::stop);
         });
     host.scheduler().schedule(() -> rung.complete(Status.WAITING), waitMs);
     if (bells.isEmpty()) {
@@ -191,20 +233,23 @@ final class BlockedCommand {
           requests.blocked.remove(this);
           Request cancel = Messages.request(Kind.ABORT, id).build();
           for (String shard : bells.keySet()) {
-            var _ = requests.calls.call(shard, cancel, BELL_GRACE_MS);
+            host.inBackground(requests.calls.call(shard, cancel, BELL_GRACE_MS));
           }
           continueAfter(blocked, status);
         },
-        result::completeExceptionally);
+        this::fail);
   }
 
   private void continueAfter(Answer.Blocked blocked, Status status) {
-    if (endsInsteadOfWaiting()) {
+    if (state.isFinal() || endsInsteadOfWaiting()) {
       return;
     }
     if (status == Status.WAITING && blocked.againInMs() < 0 && host.isLeading()) {
       await(blocked);
-    } else if (status == Status.OK) {
+      return;
+    }
+    enter(BlockedState.READY);
+    if (status == Status.OK) {
       tryOnce();
     } else {
       host.scheduler().schedule(this::tryOnce, PAUSE_MS);
@@ -250,7 +295,7 @@ final class BlockedCommand {
 
   /** The client has gone, and must take no element. */
   void cancel() {
-    result.completeExceptionally(Interruption.NOT_RUN);
+    fail(Interruption.NOT_RUN);
     if (job != null) {
       job.result.completeExceptionally(Interruption.NOT_RUN);
     }

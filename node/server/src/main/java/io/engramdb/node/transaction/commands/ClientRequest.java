@@ -127,6 +127,9 @@ final class ClientRequest implements SpanningReply {
       executor.end(client);
     }
     CommandError error = output.writeTo(reply);
+    if (blocked != null && blocked.wasRejected()) {
+      return;
+    }
     // As on one shard, the time that a command is blocked does not count.
     long nanos = blocked == null ? System.nanoTime() - startNanos : 0;
     if (isBlocked()) {

@@ -74,6 +74,8 @@ final class Moves {
       Function<byte[], CompletableFuture<Answer>> move) {
     List<Use> keys = command.keys();
     var types = Attempt.all(keys.stream().map(use -> Pops.typeOf(attempt, command, use)).toList());
+    // Only the removal counts as an access.
+    peek.getCallerBuilder().setNoTouch(true);
     CompletableFuture<Result> peeked = attempt.run(keys.getFirst().key(), peek);
     return peeked
         .thenCombine(types, (_, found) -> found)

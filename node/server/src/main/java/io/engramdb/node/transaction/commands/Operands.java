@@ -21,8 +21,10 @@ import io.engramdb.node.shard.StepRunner;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.common.Room;
 import io.engramdb.node.transaction.common.Scratch;
 import io.engramdb.node.transaction.coordinator.Attempt;
+import io.engramdb.node.transaction.coordinator.Interruption;
 import io.engramdb.node.transaction.v1.Step;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -256,8 +258,7 @@ final class Operands {
 
   /** Does work in the scratch databases, with all keys in place. */
   <T> T withAll(Supplier<T> work) {
-    host.shard().beginTurn();
-    return scratch.use(
+    return inScratch(
         () -> {
           existing.forEach(this::load);
           return work.get();
@@ -265,12 +266,20 @@ final class Operands {
   }
 
   private <T> T withValue(DatabaseKey key, Supplier<T> work) {
-    host.shard().beginTurn();
-    return scratch.use(
+    return inScratch(
         () -> {
           restore(key, get(key));
           return work.get();
         });
+  }
+
+  private <T> T inScratch(Supplier<T> work) {
+    host.shard().beginTurn();
+    try {
+      return scratch.use(work);
+    } catch (CommandError error) {
+      throw Room.afterFailure(host, error, requested) ? Interruption.RETRY : error;
+    }
   }
 
   private void load(DatabaseKey key, Operand operand) {

@@ -160,7 +160,9 @@ final class QueuedCommands {
       if (refusal != null) {
         reply.error(refusal);
       } else if (item.runsInAttempt()) {
+        int mark = reply.mark();
         CommandError error = next.next().writeTo(reply);
+        executor.repliedAcrossShards(command.spec(), command.args(), client, reply.mark() - mark);
         executor.ranAcrossShards(command.spec(), command.args(), client, 0, error);
       } else {
         executor.runWithoutData(command.spec(), command.args(), client, reply);

@@ -12,6 +12,7 @@ import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Room;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Coordinator;
 import io.engramdb.node.transaction.coordinator.Job;
@@ -27,6 +28,9 @@ import java.util.function.Supplier;
 public final class Requests {
   /** A request up to this size is never refused. */
   private static final int SMALL_BYTES = 64 << 10;
+
+  /** A request is held as itself and as its messages. */
+  private static final int COPIES = 3;
 
   final Coordinator coordinator;
   final Crossings crossings;
@@ -108,6 +112,9 @@ public final class Requests {
     Job<T> job = new Job<>(mode, keys, sizeBytes, coordinator.newAge(), program);
     job.runsInSteps = runsInSteps;
     job.scripts = scripts;
+    if (sizeBytes > SMALL_BYTES && sizeBytes <= 2L * host.limitBytes()) {
+      Room.forRequest(host, COPIES * sizeBytes, keys);
+    }
     return charged(
         sizeBytes,
         () -> {
@@ -118,7 +125,7 @@ public final class Requests {
 
   /** Counts a request and its messages against the memory budget while the work runs. */
   private <T> CompletableFuture<T> charged(long sizeBytes, Supplier<CompletableFuture<T>> work) {
-    long bytes = 3 * sizeBytes;
+    long bytes = COPIES * sizeBytes;
     if (sizeBytes > SMALL_BYTES && !budget.admitsRequestBytes(bytes)) {
       return CompletableFuture.failedFuture(
           sizeBytes > host.limitBytes() ? host.tooLarge() : CommandError.DOES_NOT_FIT);

@@ -42,7 +42,8 @@ public final class TransactionLog {
 
   /** Only while LEADING. */
   public void write(Change.Builder change) {
-    changeShard(() -> effects.apply(changeOf(change), List.of(), _ -> 0, Provenance.METADATA));
+    changeShard(
+        () -> effects.apply(changeOf(change), List.of(), _ -> 0, _ -> true, Provenance.METADATA));
   }
 
   /**
@@ -80,6 +81,7 @@ public final class TransactionLog {
                         stateChange,
                         commands,
                         i -> writes.getEffects(i).getNoLoopClient(),
+                        i -> !writes.getEffects(i).getNoTouch(),
                         provenance));
     if (!(writes.getHasEvents() ? host.hub().withoutEvents(apply) : apply.get())) {
       return false;

@@ -149,7 +149,8 @@ final class DraftRunner {
       DraftCall.Part part = call.parts.get(i);
       CommandSpec spec = part.spec();
       if (spec != null && readsLiveValues(part, draft, call)) {
-        results[i] = resultOf(runLive(spec, part, draft), draft);
+        results[i] =
+            resultOf(StepUsage.metered(shard, spec, part, () -> runLive(spec, part, draft)), draft);
         replyBytes = checkSize(replyBytes + results[i].getReply().size());
       } else if (part.spec() != null) {
         needed.addAll(part.keys());
@@ -214,15 +215,18 @@ final class DraftRunner {
     }
     StepRunner.Setting setting = setting(part, draft);
     long grownBytes = shard.memory().grownBytes();
-    Scratch.Output output = scratch.run(spec, part.args(), setting);
+    Scratch.Output output =
+        StepUsage.metered(shard, spec, part, () -> scratch.run(spec, part.args(), setting));
     if (setting.client().tracking != null) {
       live.noteRead(spec, part.args(), setting.client());
     }
-    List<Command> effects = scratch.effects.take();
+    List<Command> effects =
+        StepUsage.withNoTouch(host, scratch.effects.take(), part.step().getCaller());
     if (!call.trial) {
       draft.growthBytes += shard.memory().grownBytes() - grownBytes;
       draft.dependsOnTime |= scratch.hasReadClock();
       record(draft, withNoLoopClient(effects, part.step().getCaller()), eventsOf(part));
+      StepUsage.countRead(shard, spec, part);
       if (!part.step().getInternal()) {
         scratch.countLookups();
       }

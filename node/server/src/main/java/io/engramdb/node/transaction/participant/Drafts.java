@@ -15,6 +15,7 @@ import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.LocalDraft;
 import io.engramdb.node.transaction.common.Locking;
 import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Room;
 import io.engramdb.node.transaction.common.Scratch;
 import io.engramdb.node.transaction.common.Timeouts;
 import io.engramdb.node.transaction.records.TransactionRecords;
@@ -178,7 +179,8 @@ public final class Drafts implements LocalDraft {
         run(draft, call);
       }
     } catch (RuntimeException failure) {
-      answer(draft, call, replyTo(failure).toBuilder());
+      boolean mayFit = Room.afterFailure(host, failure, draft.keys);
+      answer(draft, call, (mayFit ? Messages.reply(Status.LOST) : replyTo(failure)).toBuilder());
       table.close(draft);
     }
     if (draft.isClosed()) {
