@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ final class CutWindow {
   /** The creation times of the sets that these rounds have left in the store. */
   final List<Long> incompleteSets = new ArrayList<>();
 
-  private final Map<String, LinkedHashSet<String>> failedMembers = new HashMap<>();
+  private final Map<String, SequencedSet<String>> failedMembers = new HashMap<>();
   private int failures;
   private boolean isLate;
   private long dueMs;
@@ -46,7 +47,7 @@ final class CutWindow {
     return isLate || failures >= TOLERATED_FAILURES;
   }
 
-  LinkedHashSet<String> failedMembers(String shard) {
+  SequencedSet<String> failedMembers(String shard) {
     return failedMembers.computeIfAbsent(shard, _ -> new LinkedHashSet<>());
   }
 
