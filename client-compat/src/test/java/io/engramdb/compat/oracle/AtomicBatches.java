@@ -2,6 +2,7 @@ package io.engramdb.compat.oracle;
 
 import io.engramdb.compat.oracle.OracleRound.Step;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
@@ -87,7 +88,10 @@ final class AtomicBatches {
   /** Time stands still within a batch, and all its TTLs have passed before the next. */
   List<Step> withShortTtls(int count) {
     for (int i = 0; i < count; i++) {
-      addBatch(choose(ON_EXPIRING_KEYS));
+      List<String> commands = choose(ON_EXPIRING_KEYS);
+      // Each shard fixes its own time, at which a short TTL from another shard may have passed.
+      commands.sort(Comparator.comparing(command -> !command.matches("(RENAME|COPY) .*")));
+      addBatch(commands);
       add("BLPOP absent 0.05");
     }
     return steps;
