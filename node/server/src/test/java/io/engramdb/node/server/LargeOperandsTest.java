@@ -236,7 +236,7 @@ class LargeOperandsTest {
   @Test
   void patternsReadOnlyTheirFields() throws Exception {
     fill("{a}1", 0, HUGE, "HSET f# @");
-    fill("d", 0, 2000, "SADD #");
+    fill("d", 0, 5000, "SADD #");
     compare(
         "c",
         "RPUSH b 1 2 3 4 1; HSET {a}1 w 5; HSET {a}2 w 3; SET {a}3 text",
@@ -267,7 +267,7 @@ class LargeOperandsTest {
   @ValueSource(
       strings = {"APPEND @", "RPUSH @", "HSET # @", "XADD #-1 f @", "TS.ADD # #.7#", "ARSET # @"})
   void aLargeValueOfAnyTypeTravels(String write) throws Exception {
-    fill("a", 1, write.startsWith("TS") ? 10_000 : 100, write);
+    fill("a", 1, write.startsWith("TS") ? 30_000 : 300, write);
     fill("d", 1, 2, write);
     compare(
         "c",
@@ -284,7 +284,7 @@ class LargeOperandsTest {
       boolean sorted = round % 3 > 0;
       for (String key : List.of("a", "b", "c", "d")) {
         int from = random.nextInt(10);
-        int size = List.of(20, 30, 900, 5000).get(random.nextInt(4)) + random.nextInt(5);
+        int size = List.of(20, 30, 3000, 8000).get(random.nextInt(4)) + random.nextInt(5);
         fill(
             key,
             from,

@@ -88,7 +88,20 @@ final class MemberFilter {
     return operands.summary(key).elements();
   }
 
+  /** Sources of similar size travel faster as whole values, if they fit. */
+  private boolean prefersWholeValues() {
+    long originBytes = operands.summary(origin).heapBytes();
+    long otherBytes = others.stream().mapToLong(key -> operands.summary(key).heapBytes()).sum();
+    return limit >= sizeOf(origin)
+        && otherBytes <= 2 * originBytes * others.size()
+        && originBytes + otherBytes <= operands.limitBytes() / 2
+        && others.stream().map(operands::shardOf).noneMatch(operands.shardOf(origin)::equals);
+  }
+
   private CompletableFuture<GatherPlan> run(Args request) {
+    if (prefersWholeValues()) {
+      return operands.fetchLarge(operands.sources()).thenApply(_ -> GatherPlan.of(request));
+    }
     Stream.concat(Stream.of(origin), others.stream())
         .forEach(key -> operands.beginExcerpt(key, operands.summary(key).type()));
     String shard = operands.shardOf(origin);

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Operands {
   /** Up to this size in memory, sending a value costs less than further calls would. */
-  static final int SMALL_BYTES = 32 << 10;
+  static final int SMALL_BYTES = 128 << 10;
 
   private static final class Operand {
     long expireAtMs = Entry.NO_EXPIRY;
@@ -226,6 +226,10 @@ final class Operands {
               attempt.hold(-result.getReply().size());
               return result.getReply().toByteArray();
             });
+  }
+
+  int limitBytes() {
+    return host.limitBytes();
   }
 
   void hold(long bytes) {
