@@ -32,7 +32,7 @@ public final class StreamValue extends Value implements Lendable {
   private static final long ORDINARY_PENDING = 1 << 18;
   private static final long PENDING_SERIALIZING_BYTES = 128;
 
-  private static final int OWN_BYTES = 288;
+  private static final int OWN_BYTES = 304;
 
   /** Updating {@link #radixTreeNodes} for one block costs as much as counting this many. */
   private static final int COUNTED_BLOCKS_PER_UPDATE = 16;
