@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class UndoLog {
   /** An image with its map entries, without the key's bytes. */
-  private static final int IMAGE_BYTES = 176;
+  private static final long IMAGE_BYTES = 176;
 
   /** A larger value without a loan shares its content with its copy. */
   private static final int MAX_COPY_BYTES = 64 << 10;
@@ -126,7 +126,8 @@ public final class UndoLog {
     image.survivesEdits = true;
     // A plain string has been only an array so far.
     shared.put(value, image);
-    if (ValueLoan.begin(value, this::grow) instanceof ValueLoan loan) {
+    ValueLoan loan = ValueLoan.begin(value, this::grow);
+    if (loan != null) {
       image.value = value;
       loans.add(loan);
     } else {
@@ -184,13 +185,15 @@ public final class UndoLog {
 
   private void remove(DatabaseKey key) {
     Keyspace database = keyspaces.database(key.database());
-    if (database.entryOf(key.name().array(), false) instanceof Entry entry) {
+    Entry entry = database.entryOf(key.name().array(), false);
+    if (entry != null) {
       database.remove(entry);
     }
   }
 
   private void restore(DatabaseKey key, Image image) {
-    if (valueOf(image) instanceof Value value) {
+    Value value = valueOf(image);
+    if (value != null) {
       if (value instanceof HashValue hash && hash.indexPlace() >= 0) {
         // After a spill or a flush, the object still names its former place.
         hash.setIndexPlace(-1);

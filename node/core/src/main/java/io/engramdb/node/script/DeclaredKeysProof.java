@@ -104,7 +104,8 @@ public final class DeclaredKeysProof {
 
   /** Whether the expression that begins here is a declared key. */
   private boolean isKey(int at) {
-    return tokens.isName(at) && tokens.endsExpression(skipAppended(at + 1))
+    boolean isVariable = tokens.isName(at) && tokens.endsExpression(skipAppended(at + 1));
+    return isVariable
         ? keyVariables.computeIfAbsent(tokens.text(at), this::holdsOnlyKeys)
         : isElementOfKeys(at);
   }

@@ -74,7 +74,8 @@ final class ScriptUndo {
   }
 
   private long chargedBytes() {
-    return log == null ? 0 : Math.max(0, log.heapBytes() - allowanceBytes);
+    UndoLog open = log;
+    return open == null ? 0 : Math.max(0, open.heapBytes() - allowanceBytes);
   }
 
   /** Precedes a client's script, or the queued commands of a transaction that has one. */

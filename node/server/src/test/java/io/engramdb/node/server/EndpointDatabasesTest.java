@@ -111,7 +111,7 @@ class EndpointDatabasesTest {
     check(client, "EVAL \"redis.call('SELECT', 5) return redis.call('GET', 'a')\" 0", "$1|5|");
     check(client, "EVAL \"redis.call('SELECT', 2) return redis.call('GET', 'a')\" 0", "$1|2|");
     check(client, "EVAL \"redis.call('SELECT', 0) return redis.call('GET', 'a')\" 0", "$1|0|");
-    checkContains(client, "EVAL \"redis.call('SELECT', 0) redis.call('DBSIZE')\" 0", "-CROSSSLOT");
+    checkContains(client, "EVAL \"redis.call('SELECT', 0) redis.call('FLUSHDB')\" 0", "-CROSSSLOT");
     check(client, "MOVE a 2; COPY a a DB 3", ":0|:1|");
     check(other, "SELECT 3; MOVE a 4; EXISTS a; SELECT 4; GET a", "+OK|:1|:0|+OK|$1|1|");
     check(client, "COPY a b DB 5; MOVE a 6; SELECT 6; GET a", ":1|:1|+OK|$1|1|");

@@ -157,12 +157,16 @@ class UndeclaredKeysTest {
     String script = eval(COUNT_AND_CALL, "1 b INCR moving");
     String round = "INCR moving; " + script + "; " + script + "; INCR moving";
     FutureTask<Boolean> moves =
-        new FutureTask<>(() -> cluster.move("moving", 0) | cluster.move("moving", 1));
+        new FutureTask<>(
+            () -> {
+              cluster.move("moving", 0);
+              return cluster.move("moving", 1);
+            });
     Thread.ofPlatform().start(moves);
     int count = 0;
     for (; count < 20 || !moves.isDone(); count += 4) {
       check(
-          client, round, ":%d|:%d|:%d|:%d|".formatted(count + 1, count + 2, count + 3, count + 4));
+          client, round, ":%s|:%s|:%s|:%s|".formatted(count + 1, count + 2, count + 3, count + 4));
     }
     assertTrue(moves.get());
     check(client, "INCRBY b 0", ":" + count / 2 + "|");

@@ -3,6 +3,9 @@ package io.engramdb.node.sim;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.AdmissionCheck;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.durability.ReadBarriers;
 import io.engramdb.node.net.RespWriters;
 import io.engramdb.node.pubsub.MessageHub;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Connects the real {@link Transactions} of one process to the other shards of its cluster. */
 @NullMarked
-final class SimTransactionNode implements Shards {
+final class SimTransactionNode implements Shards, EndpointScope {
   /** The user whose reads on replicas are linearizable. */
   static final String USER = "linearizable";
 
@@ -64,6 +67,7 @@ final class SimTransactionNode implements Shards {
     transactions =
         new Transactions(
             host, slots.slotCheck(), node.durable()::exportsSlots, new SplittableRandom(seed));
+    shard.limits().endpointScope = this;
     // The process has no sessions yet.
     scheduler.execute(this::serveReplicaReads);
   }
@@ -141,5 +145,15 @@ final class SimTransactionNode implements Shards {
   public CompletableFuture<Reply> call(String shard, Request request, long timeoutMs) {
     calls.onUse.run();
     return calls.call(this, SimSlotNode.numberOf(shard), request, timeoutMs);
+  }
+
+  @Override
+  public boolean hasAllSlots() {
+    return false;
+  }
+
+  @Override
+  public boolean isPartial(CommandSpec spec, Args args, int database) {
+    return spec.listsDatabase();
   }
 }

@@ -100,7 +100,7 @@ class ScriptUndoTest {
   @EnumSource
   void randomBatchesLeaveThePrimaryEqualToItsLog(LargeValue kind) {
     for (int seed = 0; seed < Integer.getInteger("seeds", 2); seed++) {
-      RandomGenerator random = new SplittableRandom(100L * seed + kind.ordinal());
+      RandomGenerator random = new SplittableRandom((long) kind.name().hashCode() + seed);
       primary = newPrimary(seed % 2 == 1);
       kind.create(primary.node, random.nextInt(4) == 0 ? 10 : 400);
       for (int round = 0; round < 5; round++) {
@@ -150,9 +150,9 @@ class ScriptUndoTest {
   void evictionsInTheBatchAreUndone() {
     MeteredShard node = primary.node;
     for (int i = 0; i < 100; i++) {
-      node.call("SET", "old" + i, "x".repeat(100_000));
+      node.call("SET", "old" + i, "x".repeat(100_000), "EX", "999");
     }
-    node.evict(node.budget.dataLimitBytes(), EvictionPolicy.ALLKEYS_RANDOM);
+    node.evict(node.budget.dataLimitBytes(), EvictionPolicy.VOLATILE_RANDOM);
     node.budget.charge(
         Use.DATA,
         node.budget.currentDataCeilingBytes(0) - node.budget.usedBytes(Use.DATA) - 2_000_000);
