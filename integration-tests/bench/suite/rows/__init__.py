@@ -27,6 +27,7 @@ from .text import text
 from .transactions import transactions
 from .types import types
 from .vectors import vectors
+from .wide_reads import wide_reads
 from .workloads import one_node, tls
 
 
@@ -74,6 +75,7 @@ ROWS = [
     Row("endpoint", "the endpoint and twemproxy vs the direct port", endpoint, ("nutcracker",)),
     Row("transactions", "across shards vs on one; atomic MGET and MSET vs split", transactions),
     Row("largevalues", "a small write across shards to 40 MB vs to 40 KB", large_values),
+    Row("mget", "an atomic MGET of 100 keys beside writers vs split", wide_reads),
     Row("tail", "p99.9 of GET at half load vs Redis without persistence", latency.tail),
     once("pauses", "longest pause of the JVM in a mixed run", latency.pauses),
     once("memory", "memory per element vs Redis", memory.memory),

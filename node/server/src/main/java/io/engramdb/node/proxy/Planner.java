@@ -159,7 +159,8 @@ final class Planner {
       operation.costBytes += splitBytes(operation);
     } else if (endpoint.spans.mayCrossShards() || !endpoint.routes().unsharded) {
       operation.plan =
-          new AtomicPlan(endpoint, Request.firstSlotOf(spec, operation.args), bySlot(spec));
+          new AtomicPlan(
+              endpoint, endpoint.spans.coordinatorSlot(spec, operation.args), bySlot(spec));
       operation.spans = true;
       operation.barrier = true;
       operation.costBytes += splitBytes(operation);

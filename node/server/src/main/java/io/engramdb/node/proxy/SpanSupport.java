@@ -1,6 +1,11 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.base.SlotSet;
+import io.engramdb.node.cluster.SlotHash;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CatalogPort;
+import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.KeyGroups;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
@@ -63,6 +68,22 @@ final class SpanSupport {
   /** Whether such a command fails if it cannot be atomic. A region can only split it. */
   boolean forbidsSplitting() {
     return flags.test(ATOMIC) && flags.test(STRICT) && !shard.recordsOperations();
+  }
+
+  /**
+   * The slot whose primary coordinates a command such as MGET. Reads prefer the endpoint's own
+   * shard, where they share their calls and often need no link.
+   */
+  int coordinatorSlot(CommandSpec spec, Args args) {
+    KeyGroups groups = KeyGroups.of(spec, args);
+    SlotSet own = spec.onlyReads() ? shard.keyspaces().ownedSlots() : SlotSet.NONE;
+    for (int key = 0; key < groups.count() && !own.isEmpty(); key++) {
+      int slot = SlotHash.slotOf(args, groups.first() + key * groups.step());
+      if (own.contains(slot)) {
+        return slot;
+      }
+    }
+    return Request.firstSlotOf(spec, args);
   }
 
   private boolean isOutdated() {

@@ -49,6 +49,7 @@ public final class Coordinator {
 
   private final Set<Group> claimants = new HashSet<>();
   private final List<Job<?>> batch = new ArrayList<>();
+  private final ReadBatches reads;
   private boolean batchScheduled;
   private long lastNumber;
   private long contendedUntilMs = Long.MIN_VALUE;
@@ -58,6 +59,7 @@ public final class Coordinator {
     this.calls = calls;
     this.decisions = decisions;
     this.random = random;
+    reads = new ReadBatches(host.scheduler(), this::start);
     host.shard().memory().budget().track(MemoryBudget.Use.REQUESTS, this::heldBytes);
   }
 
@@ -102,6 +104,10 @@ public final class Coordinator {
   /** Starts the job in a later task. */
   public void submit(Job<?> job) {
     renewDeadline(job);
+    if (ReadBatches.suits(job)) {
+      reads.add(job);
+      return;
+    }
     if (job.mode != Job.Mode.WRITE) {
       startAlone(job);
       return;
@@ -198,17 +204,20 @@ public final class Coordinator {
 
   /** Ends a group. Those that claim one of its keys are in a queue that moves. */
   void committed(Group group) {
-    group.jobs.stream()
-        .flatMap(job -> job.keys.stream())
-        .map(busy::get)
-        .filter(Objects::nonNull)
-        .forEach(Group::renewPatience);
+    if (!busy.isEmpty()) {
+      group.jobs.stream()
+          .flatMap(job -> job.keys.stream())
+          .map(busy::get)
+          .filter(Objects::nonNull)
+          .forEach(Group::renewPatience);
+    }
     ended(group);
   }
 
   void ended(Group group) {
     release(group);
     groups.remove(group);
+    reads.ended(group);
   }
 
   /** Includes the jobs that wait for a group. */

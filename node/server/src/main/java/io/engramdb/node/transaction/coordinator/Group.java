@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Group {
 
   private static final long MAX_PAUSE_MS = 50;
+  private static final long MAX_TIME_AGE_MS = 50;
 
   /** A read that has met no conflict of its own keeps writers waiting for at most so long. */
   private static final long MAX_EAGER_LOCK_MS = 100;
@@ -200,11 +201,44 @@ final class Group {
   }
 
   private CompletableFuture<List<Runnable>> runJobs(Attempt current) {
-    return Attempt.all(jobs.stream().map(job -> job.runIn(current)).toList());
+    return runJobs(current, new ArrayList<>());
+  }
+
+  /**
+   * Continues after the jobs that have started. The decision about the rest follows each script.
+   */
+  private CompletableFuture<List<Runnable>> runJobs(
+      Attempt current, List<CompletableFuture<Runnable>> started) {
+    while (started.size() < jobs.size()) {
+      Job<?> job = jobs.get(started.size());
+      started.add(job.runIn(current));
+      if (job.scripts > 0 && started.size() < jobs.size()) {
+        return started
+            .getLast()
+            .thenCompose(
+                _ -> {
+                  postponeIfLate(current, started.size());
+                  return runJobs(current, started);
+                });
+      }
+    }
+    return Attempt.all(started);
+  }
+
+  /** A job would see the time of the first one, so it rather waits for the next group. */
+  private void postponeIfLate(Attempt current, int first) {
+    if (!current.isOver() && current.lag.ageMs() > MAX_TIME_AGE_MS) {
+      List<Job<?>> rest = jobs.subList(first, jobs.size());
+      followers.addAll(0, rest);
+      rest.clear();
+    }
   }
 
   private void executed(Attempt current, List<Runnable> all) {
-    if (current.isOver() || !current.lag.isTooLong() || !host.isExtended()) {
+    if (current.isOver()
+        || locking != Locking.EXCLUSIVE
+        || !current.lag.isTooLong()
+        || !host.isExtended()) {
       commit(current, all);
       return;
     }
@@ -297,6 +331,7 @@ final class Group {
       current.fail(TIMED_OUT);
     } else if (locking == Locking.SHARED
         && failures == 0
+        && current.state() == AttemptState.EXECUTING
         && host.clockMs() - patientSinceMs > MAX_EAGER_LOCK_MS) {
       current.fail(Interruption.UNLOCK);
     } else if (isSlow() && jobs.size() > 1 && current.state() == AttemptState.EXECUTING) {

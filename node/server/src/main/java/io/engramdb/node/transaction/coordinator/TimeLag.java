@@ -71,6 +71,12 @@ public final class TimeLag {
     }
   }
 
+  /** For how long the oldest of its times has stood still. */
+  long ageMs() {
+    long nowMs = clockMs.getAsLong();
+    return times.values().stream().mapToLong(time -> nowMs - time.sinceMs).max().orElse(0);
+  }
+
   /** A long script is not repeated for waits that are less than a fifth of its own time. */
   boolean isTooLong() {
     for (FixedTime time : times.values()) {

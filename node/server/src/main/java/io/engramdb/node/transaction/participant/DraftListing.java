@@ -13,12 +13,10 @@ import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.records.ListedKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Runs KEYS, SCAN, DBSIZE or RANDOMKEY on the live keys, and adds what a draft has changed. */
 final class DraftListing {
@@ -27,39 +25,44 @@ final class DraftListing {
   private final DraftCall.Part part;
   private final Function<Args, byte[]> live;
 
-  // The matching keys that the draft has removed and added, as bulk strings.
-  private final Set<Bytes> removed = new HashSet<>();
-  private final List<byte[]> added = new ArrayList<>();
+  private final Draft draft;
+  private final KeyInspector liveKeys;
 
   /** {@code live} runs a command on the live keys. */
   DraftListing(Shard shard, Draft draft, DraftCall.Part part, Function<Args, byte[]> live) {
+    this.draft = draft;
     this.part = part;
     this.live = live;
-    ListedKeys listed = ListedKeys.of(part.step().getListing());
-    KeyInspector keys = new KeyInspector(shard.keyspaces().database(part.database()));
-    draft.changed.forEach(
-        (key, changed) -> {
-          if (listed.contains(key)) {
-            add(key, keys.find(key.name().array()), changed);
-          }
-        });
+    liveKeys = new KeyInspector(shard.keyspaces().database(part.database()));
   }
 
-  private void add(DatabaseKey key, @Nullable Entry entry, Draft.Changed changed) {
-    byte[] name = Resp.bulkOf(key.name().array());
-    Value own = changed.value();
-    boolean was = entry != null && hasWantedType(entry.typeName());
-    boolean is =
-        own != null
+  private boolean isLive(DatabaseKey key) {
+    return liveKeys.find(key.name().array()) instanceof Entry entry
+        && hasWantedType(entry.typeName());
+  }
+
+  /** Whether the draft has deleted the key, or given it a type that is not wanted. */
+  private boolean isRemoved(DatabaseKey key) {
+    Draft.Changed changed = draft.changed.get(key);
+    return changed != null
+        && !(changed.value() instanceof Value value
             && hasWantedType(
-                own instanceof ModuleValue module
+                value instanceof ModuleValue module
                     ? module.moduleType().name()
-                    : own.type().wireName());
-    if (was && !is) {
-      removed.add(Bytes.wrap(name));
-    } else if (is && !was) {
-      added.add(name);
-    }
+                    : value.type().wireName()));
+  }
+
+  private boolean isRemoved(byte[] bulk) {
+    return isRemoved(new DatabaseKey(part.database(), Bytes.wrap(Resp.bulk(bulk))));
+  }
+
+  private Stream<DatabaseKey> changed() {
+    return draft.changed.keySet().stream()
+        .filter(ListedKeys.of(part.step().getListing())::contains);
+  }
+
+  private Stream<DatabaseKey> added() {
+    return changed().filter(key -> !isRemoved(key) && !isLive(key));
   }
 
   private boolean hasWantedType(String type) {
@@ -74,11 +77,16 @@ final class DraftListing {
 
   byte[] run() {
     byte[] reply = live.apply(part.args());
-    if (EncodedReply.isError(reply) || (removed.isEmpty() && added.isEmpty())) {
+    if (EncodedReply.isError(reply) || draft.changed.isEmpty()) {
       return reply;
     }
     return switch (Objects.requireNonNull(part.spec()).name()) {
-      case "dbsize" -> EncodedReply.header(':', Resp.number(reply) - removed.size() + added.size());
+      case "dbsize" ->
+          EncodedReply.header(
+              ':',
+              Resp.number(reply)
+                  - changed().filter(key -> isRemoved(key) && isLive(key)).count()
+                  + added().count());
       case "keys" -> Resp.container('*', corrected(reply, true));
       case "scan" -> page(EncodedReply.elements(reply));
       default -> randomKey(reply);
@@ -87,9 +95,9 @@ final class DraftListing {
 
   private List<byte[]> corrected(byte[] array, boolean withAdded) {
     List<byte[]> names = new ArrayList<>(EncodedReply.elements(array));
-    names.removeIf(name -> removed.contains(Bytes.wrap(name)));
+    names.removeIf(this::isRemoved);
     if (withAdded) {
-      names.addAll(added);
+      added().forEach(key -> names.add(Resp.bulkOf(key.name().array())));
     }
     return names;
   }
@@ -104,7 +112,7 @@ final class DraftListing {
   private byte[] randomKey(byte[] first) {
     byte[] reply = first;
     for (int i = 0; i < RANDOM_TRIES && !Resp.isNil(reply); i++) {
-      if (!removed.contains(Bytes.wrap(reply))) {
+      if (!isRemoved(reply)) {
         return reply;
       }
       reply = live.apply(part.args());

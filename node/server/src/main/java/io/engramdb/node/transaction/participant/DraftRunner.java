@@ -169,7 +169,8 @@ final class DraftRunner {
           results[i] = runOnDraft(part, draft, call);
           replyBytes = checkSize(replyBytes + results[i].getReply().size());
         }
-        if (part.keys().stream().anyMatch(values::isLinked)) {
+        if (!(call.linked.isEmpty() && needed.isEmpty())
+            && part.keys().stream().anyMatch(values::isLinked)) {
           results[i] = results[i].toBuilder().setLinked(true).build();
         }
       }
@@ -184,6 +185,9 @@ final class DraftRunner {
   }
 
   private static boolean readsLiveValues(DraftCall.Part part, Draft draft, DraftCall call) {
+    if (call.written.isEmpty() && draft.changed.isEmpty()) {
+      return !part.writes() && part.step().getEventsCount() == 0;
+    }
     Predicate<DatabaseKey> isUnchanged =
         key -> !call.written.contains(key) && !draft.changed.containsKey(key);
     return !part.writes()
