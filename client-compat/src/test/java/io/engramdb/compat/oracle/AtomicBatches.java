@@ -2,7 +2,6 @@ package io.engramdb.compat.oracle;
 
 import io.engramdb.compat.oracle.OracleRound.Step;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
@@ -88,10 +87,7 @@ final class AtomicBatches {
   /** Time stands still within a batch, and all its TTLs have passed before the next. */
   List<Step> withShortTtls(int count) {
     for (int i = 0; i < count; i++) {
-      List<String> commands = choose(ON_EXPIRING_KEYS);
-      // Each shard fixes its own time, at which a short TTL from another shard may have passed.
-      commands.sort(Comparator.comparing(command -> !command.matches("(RENAME|COPY) .*")));
-      addBatch(commands);
+      addBatch(choose(ON_EXPIRING_KEYS));
       add("BLPOP absent 0.05");
     }
     return steps;

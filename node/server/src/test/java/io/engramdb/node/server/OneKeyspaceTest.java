@@ -149,6 +149,18 @@ class OneKeyspaceTest {
   }
 
   @Test
+  void aValueDoesNotExpireOnItsWayToAnotherShard() throws Exception {
+    for (String rounds : List.of("1", "1e6", "1e8")) {
+      String move =
+          "redis.call('set','a',1,'px',1) for i=1,"
+              + rounds
+              + " do end redis.call('rename','a','b') redis.call('copy','b','c','replace') return"
+              + " redis.call('exists','b','c')";
+      assertEquals(":2|", client.ask(eval(move, "2 a b")), rounds);
+    }
+  }
+
+  @Test
   void eachShardAdmitsItsOwnPartOfARequest() throws Exception {
     check(
         client,

@@ -129,4 +129,20 @@ final class OneServerSchedules {
     steps.complete("GET b; APPEND a #");
     cluster.runFor(200);
   }
+
+  void valueTravelsAsItExpires() {
+    Runnable late =
+        steps.beginWithout(Kind.EXECUTE, 1, "SET x{a} 1 PX 1; RENAME x{a} x{b}; EXISTS x{b}");
+    late.run();
+    require(lastReplyOf(run.requests.getLast()).equals("1"), "time has moved");
+  }
+
+  void shardJoinsLate() {
+    Runnable late =
+        steps.beginWithout(
+            Kind.EXECUTE, 1, "SET x{a} 1 PX 900; RENAME x{a} x{b}; RENAME x{b} x{c}; PTTL x{c}");
+    cluster.runFor(40);
+    late.run();
+    require(Long.parseLong(lastReplyOf(run.requests.getLast())) > 890, "time has moved");
+  }
 }

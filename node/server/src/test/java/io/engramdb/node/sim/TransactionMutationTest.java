@@ -93,6 +93,12 @@ class TransactionMutationTest {
               "transaction.common.MessageOrder", skips("afterArrival", "hasNext"), "messages are");
       case PARTICIPANT_HAS_PUBLISHED ->
           new Mutant("transaction.Transactions", skips("prepare", "getPublishes"), "messages are");
+      case VALUE_TRAVELS_AS_IT_EXPIRES ->
+          new Mutant(
+              "transaction.participant.DraftRunner",
+              skips("fixTime", "getExpireAtMs"),
+              "time has moved");
+      case SHARD_JOINS_LATE -> new Mutant(TIME_LAG, answers("standstillMs", 0), "time has moved");
       case OTHER_SHARD_IS_FULL ->
           new Mutant(
               "transaction.coordinator.AttemptScripts", answers("isAdmittedBy", 1), "a full shard");

@@ -59,6 +59,8 @@ final class TransactionSchedules {
         each -> new OneServerSchedules(each).publishInTurn("APPEND a #; APPEND b #", "APPEND b #")),
     PARTICIPANT_HAS_PUBLISHED(
         each -> new OneServerSchedules(each).publishInTurn("APPEND b #", "APPEND a #; APPEND b #")),
+    VALUE_TRAVELS_AS_IT_EXPIRES(each -> new OneServerSchedules(each).valueTravelsAsItExpires()),
+    SHARD_JOINS_LATE(each -> new OneServerSchedules(each).shardJoinsLate()),
     OTHER_SHARD_IS_FULL(each -> new OneServerSchedules(each).otherShardIsFull());
 
     @SuppressWarnings("ImmutableEnumChecker") // It has no state.

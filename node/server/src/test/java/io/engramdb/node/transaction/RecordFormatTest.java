@@ -3,9 +3,13 @@ package io.engramdb.node.transaction;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader;
 import io.engramdb.node.transaction.common.Messages;
@@ -22,8 +26,9 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /**
- * The fixture has five records of one shard at feature version 3: a prepare, its application, a
- * decision, its removal, and a step of a slot move.
+ * One fixture has five records of one shard at feature version 3: a prepare, its application, a
+ * decision, its removal, and a step of a slot move. That of version 4 is a prepare with its new
+ * fields.
  */
 @NullMarked
 class RecordFormatTest {
@@ -31,8 +36,12 @@ class RecordFormatTest {
 
   /** The state after so many records, once it has been saved and loaded. */
   private static TransactionRecords after(int count) throws IOException {
+    return after("log-3.hex", count);
+  }
+
+  private static TransactionRecords after(String file, int count) throws IOException {
     TransactionRecords replayed = new TransactionRecords();
-    try (InputStream in = RecordFormatTest.class.getResourceAsStream("/transaction/log-3.hex")) {
+    try (InputStream in = RecordFormatTest.class.getResourceAsStream("/transaction/" + file)) {
       new String(requireNonNull(in).readAllBytes(), US_ASCII)
           .lines()
           .limit(count)
@@ -76,6 +85,16 @@ class RecordFormatTest {
   void aStoredEffectKeepsNoTouch() throws IOException {
     Command effect = Command.parseFrom(HexFormat.of().parseHex("1204494e4352120161a00101"));
     assertEquals("INCR", effect.getWords(0).toStringUtf8());
+    assertTrue(effect.getNoTouch());
+  }
+
+  @Test
+  void aStoredPrepareKeepsItsListingAndItsClientsOptions() throws IOException {
+    TransactionRecords records = after("log-4.hex", 1);
+    assertTrue(records.isListed(new DatabaseKey(0, Bytes.utf8("{a}page:1"))));
+    assertFalse(records.isListed(new DatabaseKey(0, Bytes.utf8("{a}other"))));
+    Command effect = List.copyOf(records.prepares().values()).getFirst().getWrites().getEffects(0);
+    assertNotEquals(0, effect.getNoLoopClient());
     assertTrue(effect.getNoTouch());
   }
 }

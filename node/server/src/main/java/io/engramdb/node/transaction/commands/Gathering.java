@@ -208,12 +208,19 @@ final class Gathering {
     List<KeyEvent> events = List.copyOf(scratch.events);
     Map<DatabaseKey, List<Step.Builder>> results = new LinkedHashMap<>();
     for (DatabaseKey key : List.copyOf(scratch.changed)) {
+      Entry entry = scratch.find(key);
+      long expireAtMs = entry == null ? 0 : Math.max(0, scratch.expireAtMs(key, entry));
       List<Words> writes =
           Objects.requireNonNullElseGet(plan.writes().get(key), () -> List.of(storing(key)));
       results.put(
           key,
           writes.stream()
-              .map(write -> operands.step(key, write).setHasEvents(scratch.collectsEvents()))
+              .map(
+                  write ->
+                      operands
+                          .step(key, write)
+                          .setHasEvents(scratch.collectsEvents())
+                          .setExpireAtMs(expireAtMs))
               .toList());
     }
     // The event of an unchanged key, such as a miss, travels with a step that does nothing.

@@ -8,5 +8,10 @@ public final class Timeouts {
   /** How long a request waits for a locked key. */
   public static final long LOCK_WAIT_MS = 5_000;
 
+  /**
+   * The drafts of an attempt may fix their times so far apart, besides the skew of their clocks.
+   */
+  public static final long TIME_SPREAD_MS = 50;
+
   private Timeouts() {}
 }

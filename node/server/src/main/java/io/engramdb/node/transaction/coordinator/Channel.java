@@ -95,6 +95,7 @@ final class Channel {
             .setLocks(attempt.locking != Locking.NONE)
             .setShares(attempt.locking == Locking.SHARED)
             .setRestarts(restarts)
+            .setStandstillMs((int) attempt.lag.standstillMs())
             .setTrial(steps.getFirst().trial());
     steps.forEach(each -> execute.addSteps(each.step()));
     Request request = request(Kind.EXECUTE).setExecute(execute).build();

@@ -8,6 +8,7 @@ import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Faults;
 import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Locking;
+import io.engramdb.node.transaction.common.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class Group {
 
   private static final long MAX_PAUSE_MS = 50;
-  private static final long MAX_TIME_AGE_MS = 50;
 
   /** A read that has met no conflict of its own keeps writers waiting for at most so long. */
   private static final long MAX_EAGER_LOCK_MS = 100;
@@ -227,7 +227,7 @@ final class Group {
 
   /** A job would see the time of the first one, so it rather waits for the next group. */
   private void postponeIfLate(Attempt current, int first) {
-    if (!current.isOver() && current.lag.ageMs() > MAX_TIME_AGE_MS) {
+    if (!current.isOver() && current.lag.ageMs() > Timeouts.TIME_SPREAD_MS) {
       List<Job<?>> rest = jobs.subList(first, jobs.size());
       followers.addAll(0, rest);
       rest.clear();

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.coordinator;
 
+import io.engramdb.node.transaction.common.Timeouts;
 import io.engramdb.node.transaction.v1.Reply;
 import java.util.HashMap;
 import java.util.Map;
@@ -75,6 +76,16 @@ public final class TimeLag {
   long ageMs() {
     long nowMs = clockMs.getAsLong();
     return times.values().stream().mapToLong(time -> nowMs - time.sinceMs).max().orElse(0);
+  }
+
+  /** How far a shard that joins now must go back, to see about the time of the others. */
+  public long standstillMs() {
+    long nowMs = clockMs.getAsLong();
+    long longestMs = 0;
+    for (FixedTime time : times.values()) {
+      longestMs = Math.max(longestMs, nowMs - time.sinceMs - time.lagMs);
+    }
+    return longestMs > Timeouts.TIME_SPREAD_MS ? longestMs : 0;
   }
 
   /** A long script is not repeated for waits that are less than a fifth of its own time. */

@@ -66,6 +66,9 @@ final class DraftCall {
   /** The key for which it last had to wait. */
   @Nullable DatabaseKey blocker;
 
+  /** How far the draft's time lies in the past, if this call fixes it. */
+  long standstillMs;
+
   int prefetches;
   boolean prefetching;
 

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class DraftRunner {
   private static final int WORD_BYTES = 48;
 
+  /** A larger difference between two drafts comes from a wrong clock, which must not spread. */
+  private static final long MAX_SETBACK_MS = 250;
+
   private final Host host;
   private final Shard shard;
   private final Scratch scratch;
@@ -104,9 +107,7 @@ final class DraftRunner {
 
   /** Returns the results. After an exception, the draft is unusable. */
   List<Result> run(Draft draft, DraftCall call) {
-    if (draft.timeMs == 0 && !call.parts.stream().allMatch(DraftRunner::onlyLocks)) {
-      draft.timeMs = shard.nowMs();
-    }
+    fixTime(draft, call);
     for (DatabaseKey key : call.keys) {
       draft.newestSeen = Math.max(draft.newestSeen, live.newestChangeOf(key));
       draft.dependsOnTime = draft.dependsOnTime || isDue(shard, key, Long.MAX_VALUE - 1);
@@ -115,6 +116,19 @@ final class DraftRunner {
       return scratch.use(() -> call.parts.stream().map(part -> list(draft, part)).toList());
     }
     return scratch.use(() -> runSteps(draft, call));
+  }
+
+  private void fixTime(Draft draft, DraftCall call) {
+    for (DraftCall.Part part : call.parts) {
+      if (draft.timeMs == 0 && !onlyLocks(part)) {
+        draft.timeMs = shard.nowMs() - call.standstillMs;
+      }
+      // A value that exists at its former shard's time must not expire on its way.
+      long expireAtMs = part.step().getExpireAtMs();
+      if (expireAtMs > 0 && draft.timeMs - expireAtMs < MAX_SETBACK_MS) {
+        draft.timeMs = Math.min(draft.timeMs, expireAtMs - 1);
+      }
+    }
   }
 
   private static boolean onlyLocks(DraftCall.Part part) {

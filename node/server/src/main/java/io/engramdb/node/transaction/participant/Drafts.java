@@ -106,6 +106,7 @@ public final class Drafts implements LocalDraft {
       table.close(draft);
       return CompletableFuture.completedFuture(Messages.refusal(unknown));
     }
+    call.standstillMs = execute.getStandstillMs();
     draft.beginCall(call);
     if (execute.getRestarts()) {
       table.restart(draft);

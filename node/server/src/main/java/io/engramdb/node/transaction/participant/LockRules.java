@@ -33,7 +33,7 @@ final class LockRules {
       return false;
     }
     for (DatabaseKey key : call.keys) {
-      if (!lock(draft, key)) {
+      if (!lock(draft, key, draft.timeMs == 0 ? shard.nowMs() - call.standstillMs : draft.timeMs)) {
         call.blocker = key;
         return false;
       }
@@ -60,12 +60,12 @@ final class LockRules {
         : call.keys.stream().anyMatch(key -> lockedKeys.isFenced(draft, key));
   }
 
-  private boolean lock(Draft draft, DatabaseKey key) {
+  private boolean lock(Draft draft, DatabaseKey key, long timeMs) {
     if (isPrepared(draft, key) || !displace(draft, conflictsOf(draft, key))) {
       return false;
     }
     // Time stands still for a draft, so a key that it has used does not become due.
-    if (DraftRunner.isDue(shard, key, draft.timeMs == 0 ? shard.nowMs() : draft.timeMs)) {
+    if (DraftRunner.isDue(shard, key, timeMs)) {
       if (!displace(draft, table.lockersOf(key))) {
         return false;
       }

@@ -145,7 +145,7 @@ public final class LockTable implements KeyChangeListener {
   }
 
   private static long bytesOf(DatabaseKey key) {
-    return KEY_BYTES + key.name().length();
+    return (long) KEY_BYTES + key.name().length();
   }
 
   /** Takes a key from the draft, so that its expiry does not drop that. */

@@ -144,7 +144,8 @@ final class ScriptSteps {
   private byte[] runHere(Invocation call) {
     host.shard().beginTurn();
     Scratch scratch = tools.scratch();
-    var setting = new StepRunner.Setting(call.client(), host.shard().nowMs(), false, false, true);
+    long timeMs = host.shard().nowMs() - attempt.lag.standstillMs();
+    var setting = new StepRunner.Setting(call.client(), timeMs, false, false, true);
     return asClient(
             call.caller().getProtocol(),
             _ -> scratch.use(() -> scratch.runOn(tools.live(), call.spec(), call.args(), setting)))
