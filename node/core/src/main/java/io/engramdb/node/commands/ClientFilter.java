@@ -114,6 +114,10 @@ final class ClientFilter {
             requireWholeState(keyword);
             yield hasLetters("flags", FLAGS, ClientLine::flags);
           }
+          // The endpoint sends this to each shard: the flags of its sessions there.
+          case "ENDPOINT-FLAGS" ->
+              hasLetters("flags", FLAGS, ClientLine::flags)
+                  .and(client -> client.state().viaEndpoint);
           default -> throw CommandError.SYNTAX;
         };
     return negated ? condition.negate() : condition;

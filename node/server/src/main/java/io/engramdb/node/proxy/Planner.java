@@ -66,6 +66,12 @@ final class Planner {
                 && !endpoint.routes().unsharded
                 && endpoint.scripts.isNew(spec, operation.args));
     operation.ordered = operation.barrier || spec.keys().isEmpty() || !spec.usesData();
+    if (spec.keys().isEmpty()
+        && !endpoint.routes().unsharded
+        && KillPlan.suits(spec, operation.args, mirror.state)) {
+      operation.plan = new KillPlan();
+      operation.barrier = true;
+    }
     if (mayLeaveShard(operation)) {
       operation.spans = true;
       operation.ordered = true;

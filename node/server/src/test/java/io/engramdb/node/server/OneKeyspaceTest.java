@@ -233,6 +233,19 @@ class OneKeyspaceTest {
   }
 
   @Test
+  void aKilledWorkerTakesNoJobThatFollowsTheReply() throws Exception {
+    for (int round = 1; round <= 20; round++) {
+      RespSocket worker = cluster.endpoint(1);
+      String id = Pipelines.id(worker);
+      worker.send(round % 2 == 0 ? "BLPOP a 0\r\n" : "BLPOP a b 0\r\n");
+      cluster.await(2, "CLIENT LIST ID " + id, "flags=b");
+      check(client, "CLIENT KILL ID " + id + "; RPUSH a job", ":1|:1|");
+      assertEquals("", worker.rest());
+      check(client, "LPOP a", "$3|job|");
+    }
+  }
+
+  @Test
   void aTransactionMayAskForItsClientsIdAndSetItsName() throws Exception {
     assertEquals(
         "*4|+OK|" + client.ask("CLIENT ID") + "+OK|+OK|",

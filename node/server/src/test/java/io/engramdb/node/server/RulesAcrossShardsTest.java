@@ -123,10 +123,10 @@ class RulesAcrossShardsTest {
   void aBlockedClientThatIsKilledStopsWaiting(String kill) throws Exception {
     logIn("+@all ~*");
     block("BLPOP a b 0");
-    check(admin, kill, ":1|");
+    check(admin, kill + "; RPUSH b job; RPUSH a job", ":1|:1|:1|");
     assertEquals("", client.rest());
     cluster.await(2, "INFO clients", "blocked_clients:0");
-    check(admin, "RPUSH b job; BLPOP a b 0", ":1|*2|$1|b|$3|job|");
+    check(admin, "EXISTS a b", ":2|");
   }
 
   @Test
