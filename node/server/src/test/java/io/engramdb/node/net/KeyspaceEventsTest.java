@@ -73,6 +73,10 @@ class KeyspaceEventsTest {
       listener.ask("psubscribe __key*");
       List<Row> told = new ArrayList<>();
       for (Row row : rows()) {
+        if (row.command().endsWith(" gt")) {
+          // An equal TTL is greater only in a later millisecond.
+          Thread.sleep(2);
+        }
         String reply = client.ask(row.command());
         assertTrue(!reply.startsWith("-ERR unknown"), reply);
         told.add(new Row(row.command(), events(listener)));
