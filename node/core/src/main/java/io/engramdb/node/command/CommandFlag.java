@@ -52,6 +52,8 @@ public enum CommandFlag {
   ENGRAM_ONLY,
   /** Has an effect that no other flag shows, so the endpoint never sends it twice. */
   NOT_REPEATABLE,
+  /** Concerns the connection, but not how other commands run or reply. */
+  KEEPS_BEHAVIOR,
   /** See {@link CommandSpec#isAlwaysSync}. */
   ALWAYS_SYNC,
   /** Its first argument is a channel, for which the user needs permission. */

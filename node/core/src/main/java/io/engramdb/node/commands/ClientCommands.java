@@ -127,13 +127,16 @@ public final class ClientCommands implements CommandFamily {
         .flags(CommandFlag.NO_MULTI)
         .add(KEYLESS, Routing.of(Policy.SETTING));
     plain(table, "getname", "2.6.9", 2, ClientCommands::getName).add(KEYLESS, Routing.ANY_NODE);
-    plain(table, "id", "5.0.0", 2, ClientCommands::id).add(KEYLESS, Routing.of(Policy.LISTEN));
+    plain(table, "id", "5.0.0", 2, ClientCommands::id)
+        .flags(CommandFlag.KEEPS_BEHAVIOR)
+        .add(KEYLESS, Routing.of(Policy.LISTEN));
     plain(table, "info", "6.2.0", 2, this::info).add(ON_ANCHOR);
     admin(table, "kill", "2.4.0", -3, this::kill)
         .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), Restriction.NONE);
     admin(table, "list", "2.4.0", -2, this::list)
         .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), MemoryCost.COPIED, Restriction.NONE);
     admin(table, "no-evict", "7.0.0", 3, ClientCommands::noEvict)
+        .flags(CommandFlag.KEEPS_BEHAVIOR)
         .add(KEYLESS, Routing.of(Policy.SETTING), Restriction.NONE);
     plain(table, "no-touch", "7.2.0", 3, ClientCommands::noTouch)
         .add(KEYLESS, Routing.of(Policy.SETTING));
@@ -146,8 +149,10 @@ public final class ClientCommands implements CommandFamily {
     plain(table, "reply", "3.2.0", 3, ClientCommands::reply)
         .add(KEYLESS, Routing.of(Policy.REPLY_MODE));
     plain(table, "setinfo", "7.2.0", 4, ClientCommands::setInfo)
+        .flags(CommandFlag.KEEPS_BEHAVIOR)
         .add(KEYLESS, Routing.of(Policy.SETTING), MemoryCost.COPIED_TWICE);
     plain(table, "setname", "2.6.9", 3, ClientCommands::setName)
+        .flags(CommandFlag.KEEPS_BEHAVIOR)
         .add(KEYLESS, Routing.of(Policy.SETTING), MemoryCost.COPIED_TWICE);
     tracking.register(table);
     admin(table, "unblock", "5.0.0", -3, this::unblock)

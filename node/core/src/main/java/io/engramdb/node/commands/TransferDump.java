@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandHandler;
+import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
@@ -42,6 +43,11 @@ public record TransferDump(int maxBytes) implements CommandHandler {
     private byte[] line() {
       return (type + " " + elements + " " + heapBytes).getBytes(StandardCharsets.US_ASCII);
     }
+  }
+
+  /** Gives DUMP this handler, and returns any other command as it is. */
+  public static CommandSpec replacing(CommandSpec spec, int maxBytes) {
+    return spec.fullName().equals("dump") ? spec.withHandler(new TransferDump(maxBytes)) : spec;
   }
 
   @Override

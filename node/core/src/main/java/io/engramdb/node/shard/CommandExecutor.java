@@ -663,7 +663,7 @@ public final class CommandExecutor implements TransactionPort {
     return repeats ? memory.refusal() : null;
   }
 
-  /** A region's journal cannot be undone. */
+  /** What a recorder has recorded cannot be undone. */
   private void beginUndo(ClientState client) {
     if (context.recorder == null) {
       undo.begin(client);

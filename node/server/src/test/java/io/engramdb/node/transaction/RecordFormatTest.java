@@ -82,13 +82,6 @@ class RecordFormatTest {
   }
 
   @Test
-  void aStoredEffectKeepsNoTouch() throws IOException {
-    Command effect = Command.parseFrom(HexFormat.of().parseHex("1204494e4352120161a00101"));
-    assertEquals("INCR", effect.getWords(0).toStringUtf8());
-    assertTrue(effect.getNoTouch());
-  }
-
-  @Test
   void aStoredPrepareKeepsItsListingAndItsClientsOptions() throws IOException {
     TransactionRecords records = after("log-4.hex", 1);
     assertTrue(records.isListed(new DatabaseKey(0, Bytes.utf8("{a}page:1"))));

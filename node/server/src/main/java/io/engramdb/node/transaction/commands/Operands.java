@@ -338,10 +338,8 @@ final class Operands {
   }
 
   private byte[] run(int database, Args request) {
-    CommandSpec spec = requireNonNull(host.shard().commandTable().resolve(request));
-    if (spec.fullName().equals("dump")) {
-      spec = spec.withHandler(new TransferDump(0));
-    }
+    CommandSpec spec =
+        TransferDump.replacing(requireNonNull(host.shard().commandTable().resolve(request)), 0);
     ClientState client = Scratch.clientOf(command.caller(), database);
     client.protocol = 2;
     StepRunner.Setting setting =

@@ -3,6 +3,7 @@ package io.engramdb.node.transaction.commands;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.SpanningPort;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * others run on the coordinator once that has committed.
  */
 final class QueuedCommands {
-  /** These concern the connection, but not how the other commands run or reply. */
-  private static final Set<String> INDEPENDENT =
-      Set.of("select", "client|id", "client|setname", "client|setinfo", "client|no-evict");
 
   /** A command, and the refusal that replaces it if the client's permissions have changed. */
   private record Item(Invocation command, @Nullable CommandError refusal) {
@@ -78,7 +76,9 @@ final class QueuedCommands {
     for (Item item : items) {
       CommandSpec spec = item.command().spec();
       boolean changesConnection =
-          spec.routing().policy().changesConnection() && !INDEPENDENT.contains(spec.fullName());
+          spec.routing().policy().changesConnection()
+              && !spec.isSelect()
+              && !spec.has(CommandFlag.KEEPS_BEHAVIOR);
       boolean needsNoKey =
           item.command().publishes()
               || spec.runsScript()

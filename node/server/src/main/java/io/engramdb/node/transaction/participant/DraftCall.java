@@ -15,6 +15,7 @@ import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Step;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -98,8 +99,8 @@ final class DraftCall {
     if (spec == null || spec.isContainer() || !spec.acceptsWords(args.count())) {
       throw CommandError.err("a shard does not know the command '" + args.briefToZero(0) + "'");
     }
-    if (step.getInternal() && spec.fullName().equals("dump")) {
-      spec = spec.withHandler(new TransferDump(step.getMaxDumpBytes()));
+    if (step.getInternal()) {
+      spec = TransferDump.replacing(spec, step.getMaxDumpBytes());
     }
     List<Use> uses = RequestKeys.of(spec, args, step.getCommand().getDatabase());
     for (Use use : spec.onlyReads() ? List.<Use>of() : uses) {
@@ -108,10 +109,10 @@ final class DraftCall {
         edited.add(use.key());
       }
     }
-    Set<Integer> readWords = new HashSet<>();
-    spec.coldReads(args).forEach(keys -> keys.visit(args, readWords::add));
+    BitSet readWords = new BitSet();
+    spec.coldReads(args).forEach(keys -> keys.visit(args, readWords::set));
     for (Use use : uses) {
-      if (readWords.contains(use.word()) || edited.contains(use.key())) {
+      if (readWords.get(use.word()) || edited.contains(use.key())) {
         loaded.add(use.key());
       }
       if (spec.onlyReads() || loaded.contains(use.key())) {

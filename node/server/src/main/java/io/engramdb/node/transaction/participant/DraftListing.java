@@ -37,19 +37,22 @@ final class DraftListing {
   }
 
   private boolean isLive(DatabaseKey key) {
-    return liveKeys.find(key.name().array()) instanceof Entry entry
-        && hasWantedType(entry.typeName());
+    Entry entry = liveKeys.find(key.name().array());
+    return entry != null && hasWantedType(entry.typeName());
   }
 
   /** Whether the draft has deleted the key, or given it a type that is not wanted. */
   private boolean isRemoved(DatabaseKey key) {
     Draft.Changed changed = draft.changed.get(key);
-    return changed != null
-        && !(changed.value() instanceof Value value
-            && hasWantedType(
-                value instanceof ModuleValue module
-                    ? module.moduleType().name()
-                    : value.type().wireName()));
+    if (changed == null) {
+      return false;
+    }
+    Value value = changed.value();
+    return value == null
+        || !hasWantedType(
+            value instanceof ModuleValue module
+                ? module.moduleType().name()
+                : value.type().wireName());
   }
 
   private boolean isRemoved(byte[] bulk) {

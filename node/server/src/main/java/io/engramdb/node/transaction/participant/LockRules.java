@@ -97,7 +97,10 @@ final class LockRules {
   private List<Draft> conflictsOf(Draft draft, DatabaseKey key) {
     return switch (draft.locking) {
       case NONE -> List.of();
-      case SHARED -> table.holderOf(key) instanceof Draft holder ? List.of(holder) : List.of();
+      case SHARED -> {
+        Draft holder = table.holderOf(key);
+        yield holder == null ? List.of() : List.of(holder);
+      }
       case EXCLUSIVE -> draft.keys.contains(key) ? List.of() : table.blockersOf(key);
     };
   }
