@@ -75,7 +75,8 @@ class KeyspaceEventsTest {
       for (Row row : rows()) {
         if (row.command().endsWith(" gt")) {
           // An equal TTL is greater only in a later millisecond.
-          Thread.sleep(2);
+          long sinceNanos = System.nanoTime();
+          Eventually.holds("the clock moves", () -> System.nanoTime() - sinceNanos > 2_000_000);
         }
         String reply = client.ask(row.command());
         assertTrue(!reply.startsWith("-ERR unknown"), reply);

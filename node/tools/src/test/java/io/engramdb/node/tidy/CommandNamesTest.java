@@ -48,6 +48,7 @@ class CommandNamesTest {
           Map.entry("TransferDump", "replaces the handler of DUMP between shards"),
           Map.entry("ScriptReach", "finds a script's source, as ScriptHost does"),
           Map.entry("DeclaredKeysProof", "TIME is the usual call of a script without a key"),
+          Map.entry("KillPlan", "rewrites CLIENT KILL for the other shards"),
           Map.entry("SlotCodec", "recognizes the effect that logs slot ownership"),
           Map.entry("SourceEntry", "rewrites a source's stream commands in the syntax of clients"),
           Map.entry("StreamPlayer", "rewrites the database numbers in a source's commands"),
