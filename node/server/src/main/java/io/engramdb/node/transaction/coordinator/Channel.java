@@ -67,6 +67,11 @@ final class Channel {
     return wrote;
   }
 
+  /** Whether a call has had no answer for so long. */
+  boolean isSilentFor(long ms) {
+    return busy && sequence > 0 && host.clockMs() - sentMs >= ms;
+  }
+
   /** Whether every step has its result. */
   boolean isIdle() {
     return queue.isEmpty();

@@ -328,6 +328,10 @@ final class Group {
           .filter(this::isOverdue)
           .forEach(job -> job.result.completeExceptionally(Interruption.UNKNOWN));
     } else if (jobs.stream().anyMatch(this::isOverdue)) {
+      long halfMs = host.timeoutMs().getAsLong() / 2;
+      metSilentShard |=
+          current.state() == AttemptState.VOTING
+              || current.channels().stream().anyMatch(each -> each.isSilentFor(halfMs));
       current.fail(TIMED_OUT);
     } else if (locking == Locking.SHARED
         && failures == 0
