@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateCheck {
 
+  /** A smaller {@code maxmemory}, which is cluster-wide, leaves no shard room for data. */
+  private static final long NO_ROOM_BYTES = 1024;
+
   private final Keyspaces keyspaces;
   private final ShardLimits limits;
   private final long heapLimitBytes;
@@ -44,7 +47,9 @@ final class StateCheck {
   @Nullable CommandError refuseRequest(CommandSpec spec, Args args, ClientState client) {
     CommandError refusal = refuse(spec, client);
     boolean isFull = refusal == CommandError.OOM || refusal == CommandError.NO_SPACE;
+    boolean fillsAllShards = limits.maxMemoryBytes > 0 && limits.maxMemoryBytes < NO_ROOM_BYTES;
     return isFull
+            && !fillsAllShards
             && limits.spanning instanceof SpanningPort spanning
             && spanning.leavesMemoryCheckToOthers(spec, args, client)
         ? null

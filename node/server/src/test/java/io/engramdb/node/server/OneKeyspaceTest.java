@@ -178,6 +178,8 @@ class OneKeyspaceTest {
       assertEquals(
           "+OK|",
           client.ask(eval("redis.call('del','d') return redis.call('set','d','new')", "2 b d")));
+      checkContains(
+          client, "CONFIG SET maxmemory 1; MULTI; GET d; SET b 3; DISCARD", "+QUEUED|-OOM");
     } finally {
       check(client, "CONFIG SET maxmemory 0", "+OK|");
     }

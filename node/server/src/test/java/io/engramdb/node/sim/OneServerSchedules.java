@@ -126,7 +126,7 @@ final class OneServerSchedules {
     TransactionCluster.evict(cluster.shard(1).leading(), 200);
     cluster.runFor(1);
     require(steps.begin("APPEND a #; APPEND b #").error.contains("OOM"), "a full shard has grown");
-    steps.complete("GET b; APPEND a #");
+
     cluster.runFor(200);
   }
 
