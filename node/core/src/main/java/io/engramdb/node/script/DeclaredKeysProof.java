@@ -6,7 +6,6 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -14,10 +13,10 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves from its source that a script or library stays in the slots of the declared keys. Each
- * call must name its command with a literal, and each key as {@code KEYS[i]} or as a local variable
- * that holds nothing else. If the declared keys have hash tags, a key may also get a suffix, which
- * keeps its slot. Any other source counts as unproven.
+ * Proves from its source that a script stays in the slots of the declared keys. Each call must name
+ * its command with a literal, and each key as {@code KEYS[i]} or as a local variable that holds
+ * nothing else. If the declared keys have hash tags, a key may also get a suffix, which keeps its
+ * slot. Any other source counts as unproven.
  */
 @NullMarked
 public final class DeclaredKeysProof {
@@ -31,47 +30,23 @@ public final class DeclaredKeysProof {
   private final Function<Args, @Nullable CommandSpec> commands;
   private final Map<String, Boolean> keyTables = new HashMap<>();
   private final Map<String, Boolean> keyVariables = new HashMap<>();
-  private final boolean isLibrary;
   private final boolean hasTags;
 
   private DeclaredKeysProof(
-      Bytes source,
-      Function<Args, @Nullable CommandSpec> commands,
-      boolean isLibrary,
-      boolean hasTags) {
+      Bytes source, Function<Args, @Nullable CommandSpec> commands, boolean hasTags) {
     this.hasTags = hasTags;
     tokens = new LuaTokens(source.array());
     this.commands = commands;
-    this.isLibrary = isLibrary;
   }
 
   public static boolean holdsForScript(
       Bytes source, boolean hasTags, Function<Args, @Nullable CommandSpec> commands) {
     return source.length() <= MAX_SOURCE_BYTES
-        && new DeclaredKeysProof(source, commands, false, hasTags).holds();
-  }
-
-  /**
-   * The lower-case names of a library's functions; none unless the proof holds for all its code.
-   */
-  public static List<String> provenFunctions(
-      Bytes source, boolean hasTags, Function<Args, @Nullable CommandSpec> commands) {
-    if (source.length() > MAX_SOURCE_BYTES) {
-      return List.of();
-    }
-    DeclaredKeysProof proof = new DeclaredKeysProof(source, commands, true, hasTags);
-    return proof.holds() ? proof.functionNames() : List.of();
+        && new DeclaredKeysProof(source, commands, hasTags).holds();
   }
 
   private Stream<Integer> mentions(String first, String second) {
     return Stream.concat(tokens.mentions(first).stream(), tokens.mentions(second).stream());
-  }
-
-  private List<String> functionNames() {
-    return mentions("register_function", "function_name")
-        .filter(at -> tokens.matches(at + 2, LuaTokens.STRING) && tokens.endsExpression(at + 3))
-        .map(at -> tokens.literal(at + 2).toLowerCase(Locale.ROOT))
-        .toList();
   }
 
   private boolean holds() {
@@ -147,38 +122,11 @@ public final class DeclaredKeysProof {
 
   /** Whether the name always stands for the unchanged table of declared keys. */
   private boolean isKeyTable(String name) {
-    List<Integer> others = tokens.mentions(name).stream().filter(at -> !isRead(at)).toList();
-    return isLibrary
-        ? !others.isEmpty() && others.stream().allMatch(this::isFirstParameterOfCallback)
-        : others.isEmpty() && name.equals("KEYS");
+    return name.equals("KEYS") && tokens.mentions(name).stream().allMatch(this::isRead);
   }
 
   private boolean isRead(int table) {
     return tokens.matches(table - 1, "#")
         || (tokens.matches(table + 1, "[") && tokens.assignmentOf(table) < 0);
-  }
-
-  private boolean isFirstParameterOfCallback(int parameter) {
-    int function = parameter - 2;
-    if (tokens.matches(function, "function", "(")) {
-      return isRegistered(function);
-    }
-    return tokens.matches(function - 2, "local", "function")
-        && tokens.mentions(tokens.text(function)).stream()
-            .allMatch(at -> at == function || isRegistered(at));
-  }
-
-  private boolean isRegistered(int function) {
-    return tokens.matches(function - 4, "register_function", "(", LuaTokens.STRING, ",")
-        || tokens.matches(
-            function - 8,
-            "register_function",
-            "{",
-            "function_name",
-            "=",
-            LuaTokens.STRING,
-            ",",
-            "callback",
-            "=");
   }
 }

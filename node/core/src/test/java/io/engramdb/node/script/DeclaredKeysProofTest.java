@@ -10,9 +10,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.engine.value.ValueLimits;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 class DeclaredKeysProofTest {
   private static final CommandTable TABLE = table();
-  private static final String GET = " return redis.call('get', k[1]) end";
 
   private static CommandTable table() {
     CommandTable.Builder builder = new CommandTable.Builder();
@@ -30,11 +27,6 @@ class DeclaredKeysProofTest {
 
   private static boolean holds(String source, boolean hasTags) {
     return DeclaredKeysProof.holdsForScript(Bytes.utf8(source), hasTags, TABLE::resolve);
-  }
-
-  private static List<String> functions(String source) {
-    return DeclaredKeysProof.provenFunctions(
-        Bytes.utf8("#!lua name=l\n" + source), false, TABLE::resolve);
   }
 
   @ParameterizedTest
@@ -100,16 +92,5 @@ class DeclaredKeysProofTest {
   @CsvSource({"x{a}y, true", "a, false", "{}{a}, false", "}{a, false"})
   void onlyTheFirstBracesMakeATag(String key, boolean expected) {
     assertEquals(expected, SlotHash.hasTag(Args.of(key, "}"), 0));
-  }
-
-  @Test
-  void theKeysOfAFunctionAreItsFirstParameter() {
-    String named = "local function f(k)" + GET;
-    assertEquals(List.of("f"), functions("redis.register_function('F', function(k)" + GET + ")"));
-    assertEquals(
-        List.of("g"), functions(named + " redis.register_function{function_name='g', callback=f}"));
-    assertEquals(List.of(), functions("redis.register_function('f', function(_, k)" + GET + ")"));
-    assertEquals(
-        List.of(), functions(named + " redis.register_function('g', function(_, a) f(a) end)"));
   }
 }

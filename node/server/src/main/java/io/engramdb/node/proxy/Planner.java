@@ -192,7 +192,6 @@ final class Planner {
   private void planClusterWide(Operation operation, CommandSpec spec) {
     operation.barrier = true;
     operation.blocking = operation.policy == Policy.WAIT;
-    endpoint.scriptReach.broadcasting(spec, operation.args);
     if (operation.policy == Policy.REPLICATE && !endpoint.routes().unsharded) {
       throw EndpointScope.SPANS_SHARDS;
     }

@@ -7,11 +7,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.StoredScripts;
 import io.engramdb.node.script.DeclaredKeysProof;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -31,35 +27,18 @@ final class ScriptReach {
   private final EndpointService endpoint;
   private final StoredScripts stored;
   private final Map<Name, Boolean> proven = new HashMap<>();
-  private final Set<String> provenFunctions = new HashSet<>();
-  private final Set<String> provenWithTags = new HashSet<>();
   private long cachedBytes;
-  private long libraryVersion = -1;
-
-  /** Until then, the libraries of the endpoint's own member may lack a client's change. */
-  private long outdatedUntilMs;
 
   ScriptReach(EndpointService endpoint, StoredScripts stored) {
     this.endpoint = endpoint;
     this.stored = stored;
   }
 
-  /** Sees each well-formed request that goes to all shards. */
-  void broadcasting(CommandSpec spec, Args args) {
-    if (spec.fullName().equals("function|restore")
-        || (spec.fullName().equals("function|load")
-            && functionsOf(args.bytes(args.count() - 1), false).isEmpty())) {
-      outdatedUntilMs = endpoint.nowMs() + endpoint.timeoutMs();
-    }
-  }
-
   boolean mayUseAnyKey(CommandSpec spec, Args args) {
-    if (args.length(1) > DeclaredKeysProof.MAX_SOURCE_BYTES) {
-      return true;
-    }
+    // A function can be replaced under its name, and this member may not have the new source yet.
     return spec.name().startsWith("fcall")
-        ? !isProvenFunction(args.text(1), hasTags(args))
-        : !isProvenScript(
+        || args.length(1) > DeclaredKeysProof.MAX_SOURCE_BYTES
+        || !isProvenScript(
             new Name(spec.name().startsWith("evalsha"), args.bytes(1), hasTags(args)));
   }
 
@@ -95,23 +74,5 @@ final class ScriptReach {
   private @Nullable Bytes sourceOf(Bytes hash) {
     Bytes source = endpoint.scripts.find(hash.toString());
     return source != null ? source : stored.all().get(hash);
-  }
-
-  private boolean isProvenFunction(String name, boolean hasTags) {
-    if (libraryVersion != stored.libraryVersion()) {
-      libraryVersion = stored.libraryVersion();
-      provenFunctions.clear();
-      provenWithTags.clear();
-      for (Bytes source : stored.libraries().values()) {
-        provenFunctions.addAll(functionsOf(source, false));
-        provenWithTags.addAll(functionsOf(source, true));
-      }
-    }
-    return endpoint.nowMs() >= outdatedUntilMs
-        && (hasTags ? provenWithTags : provenFunctions).contains(name.toLowerCase(Locale.ROOT));
-  }
-
-  private List<String> functionsOf(Bytes library, boolean hasTags) {
-    return DeclaredKeysProof.provenFunctions(library, hasTags, endpoint::resolve);
   }
 }

@@ -98,6 +98,17 @@ class UndeclaredKeysTest {
   }
 
   @Test
+  void aFunctionThatWasReplacedElsewhereKeepsItsPlaceInAPipeline() throws Exception {
+    String load =
+        "FUNCTION LOAD REPLACE \"#!lua name=lib\\nredis.register_function('f', function(k) return ";
+    client.ask(load + "redis.call('incr', k[1]) end)\"");
+    // Only the shard of the key c gets the new source, as if the others were behind.
+    assertEquals("$3|lib|", cluster.direct(1).ask(load + "redis.call('incr', 'a') end)\""));
+
+    check(client, "FCALL f 1 c; INCR a; FCALL f 1 c; GET a", ":1|:2|:3|$1|3|");
+  }
+
+  @Test
   void neitherPcallNorACoroutineSeesTheStop() throws Exception {
     String body = "pcall(coroutine.wrap(function() n = redis.pcall('get', 'a') end)) return n";
     check(client, "SET a 7; EVAL_RO \"local n " + body + "\" 1 b", "+OK|$1|7|");
