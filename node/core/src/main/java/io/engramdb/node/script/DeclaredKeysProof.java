@@ -28,15 +28,18 @@ public final class DeclaredKeysProof {
 
   private final LuaTokens tokens;
   private final Function<Args, @Nullable CommandSpec> commands;
-  private final Map<String, Boolean> keyTables = new HashMap<>();
   private final Map<String, Boolean> keyVariables = new HashMap<>();
   private final boolean hasTags;
+
+  /** Whether KEYS always stands for the unchanged table of declared keys. */
+  private final boolean onlyReadsKeys;
 
   private DeclaredKeysProof(
       Bytes source, Function<Args, @Nullable CommandSpec> commands, boolean hasTags) {
     this.hasTags = hasTags;
     tokens = new LuaTokens(source.array());
     this.commands = commands;
+    onlyReadsKeys = tokens.mentions("KEYS").stream().allMatch(this::isRead);
   }
 
   public static boolean holdsForScript(
@@ -45,13 +48,11 @@ public final class DeclaredKeysProof {
         && new DeclaredKeysProof(source, commands, hasTags).holds();
   }
 
-  private Stream<Integer> mentions(String first, String second) {
-    return Stream.concat(tokens.mentions(first).stream(), tokens.mentions(second).stream());
-  }
-
   private boolean holds() {
     return REFLECTION.stream().allMatch(name -> tokens.mentions(name).isEmpty())
-        && mentions("redis", "server").allMatch(this::isProvenUse);
+        && Stream.of("redis", "server")
+            .flatMap(name -> tokens.mentions(name).stream())
+            .allMatch(this::isProvenUse);
   }
 
   private boolean isProvenUse(int api) {
@@ -86,9 +87,9 @@ public final class DeclaredKeysProof {
   }
 
   private boolean isElementOfKeys(int at) {
-    return tokens.matches(at + 1, "[")
-        && tokens.endsExpression(skipAppended(tokens.skip(at + 1)))
-        && keyTables.computeIfAbsent(tokens.text(at), this::isKeyTable);
+    return onlyReadsKeys
+        && tokens.matches(at, "KEYS", "[")
+        && tokens.endsExpression(skipAppended(tokens.skip(at + 1)));
   }
 
   private int skipAppended(int from) {
@@ -118,11 +119,6 @@ public final class DeclaredKeysProof {
       }
     }
     return tokens.matches(first - 1, "local") && isElementOfKeys(value);
-  }
-
-  /** Whether the name always stands for the unchanged table of declared keys. */
-  private boolean isKeyTable(String name) {
-    return name.equals("KEYS") && tokens.mentions(name).stream().allMatch(this::isRead);
   }
 
   private boolean isRead(int table) {

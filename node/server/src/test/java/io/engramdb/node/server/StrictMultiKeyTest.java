@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.Pipelines.checkContains;
+import static io.engramdb.node.server.Pipelines.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.net.RespSocket;
@@ -10,8 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,10 +55,7 @@ class StrictMultiKeyTest {
   }
 
   private String call(String... words) throws IOException {
-    client.send(
-        Stream.of(words)
-            .map(word -> "$" + word.length() + "\r\n" + word + "\r\n")
-            .collect(Collectors.joining("", "*" + words.length + "\r\n", "")));
+    client.send(request(words));
     return client.reply().replace(VALUE, "VALUE");
   }
 

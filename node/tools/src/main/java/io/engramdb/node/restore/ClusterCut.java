@@ -49,8 +49,12 @@ public final class ClusterCut {
 
   static TransactionRecords recordsOf(SnapshotStore store, StoredSnapshot snapshot)
       throws IOException {
+    return recordsOf(headOf(store, snapshot));
+  }
+
+  static FileHead headOf(SnapshotStore store, StoredSnapshot snapshot) throws IOException {
     String name = snapshot.path() + " in " + store.description();
-    return recordsOf(FileHead.read(name, visitor -> store.read(snapshot, visitor)));
+    return FileHead.read(name, visitor -> store.read(snapshot, visitor));
   }
 
   static TransactionRecords recordsOf(FileHead head) throws IOException {

@@ -29,8 +29,7 @@ final class SnapshotSet {
       TransactionRecords records,
       @Nullable SlotSet slots) {
     static Member read(SnapshotStore store, StoredSnapshot snapshot) throws IOException {
-      String name = snapshot.path() + " in " + store.description();
-      FileHead head = FileHead.read(name, visitor -> store.read(snapshot, visitor));
+      FileHead head = ClusterCut.headOf(store, snapshot);
       return new Member(store, snapshot, ClusterCut.recordsOf(head), head.slots());
     }
 

@@ -26,7 +26,7 @@ class ListLoanTest {
       change();
       byte[] before = ValueCodec.encode(list);
       long sizeBefore = list.sizeBytes();
-      ValueLoan loan = Objects.requireNonNull(ValueLoan.begin(list));
+      ValueLoan loan = Objects.requireNonNull(ValueLoan.begin(list, _ -> {}));
       change();
       byte[] after = ValueCodec.encode(list);
       loan.end();

@@ -212,7 +212,9 @@ final class Operands {
         : askShard(key, read);
   }
 
-  /** Runs a read on a key's shard. Whoever keeps its reply must count it with {@link #hold}. */
+  /**
+   * Runs a read on a key's shard. A caller that keeps the reply must count it with {@link #hold}.
+   */
   CompletableFuture<byte[]> askShard(DatabaseKey key, Words read) {
     Step.Builder step = step(key, read);
     if (exists(key) && get(key).summary != null) {

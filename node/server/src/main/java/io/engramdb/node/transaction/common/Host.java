@@ -44,9 +44,7 @@ public record Host(
 
   /** The refusal above {@link #limitBytes}. An endpoint of release 0.4 needs its own exact text. */
   public CommandError tooLarge() {
-    return shard.keyspaces().features().current().supportsExtendedTransactions()
-        ? SpanningPort.tooLarge(limitBytes())
-        : SpanningPort.TOO_LARGE;
+    return isExtended() ? SpanningPort.tooLarge(limitBytes()) : SpanningPort.TOO_LARGE;
   }
 
   /** The version may rise, or a region begin, on each shard at another time. */

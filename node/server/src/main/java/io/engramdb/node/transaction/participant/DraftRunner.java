@@ -238,12 +238,11 @@ final class DraftRunner {
     if (setting.client().tracking != null) {
       live.noteRead(spec, part.args(), setting.client());
     }
-    List<Command> effects =
-        StepUsage.withNoTouch(host, scratch.effects.take(), part.step().getCaller());
+    List<Command> effects = scratch.effects.take();
     if (!call.trial) {
       draft.growthBytes += shard.memory().grownBytes() - grownBytes;
       draft.dependsOnTime |= scratch.hasReadClock();
-      record(draft, withNoLoopClient(effects, part.step().getCaller()), eventsOf(part));
+      record(draft, withClientOptions(effects, part.step().getCaller()), eventsOf(part));
       StepUsage.countRead(shard, spec, part);
       if (!part.step().getInternal()) {
         scratch.countLookups();
@@ -253,15 +252,18 @@ final class DraftRunner {
     return resultOf(output, draft).toBuilder().setWrote(!call.trial && !effects.isEmpty()).build();
   }
 
-  /** Names the client in its effects if it wants no invalidation for them. */
-  private List<Command> withNoLoopClient(List<Command> effects, Caller caller) {
+  /** Adds the client's NOLOOP and NO-TOUCH to its effects. */
+  private List<Command> withClientOptions(List<Command> effects, Caller caller) {
     ConnectedClient session = host.clients().apply(caller.getClient());
     TrackingState tracking = session == null ? null : session.state().tracking;
-    return tracking != null && tracking.noLoop && host.isExtended()
-        ? effects.stream()
-            .map(each -> each.toBuilder().setNoLoopClient(caller.getClient()).build())
-            .toList()
-        : effects;
+    long noLoopClient = tracking != null && tracking.noLoop ? caller.getClient() : 0;
+    boolean noTouch = caller.getNoTouch();
+    if ((noLoopClient == 0 && !noTouch) || !host.isExtended()) {
+      return effects;
+    }
+    return effects.stream()
+        .map(each -> each.toBuilder().setNoLoopClient(noLoopClient).setNoTouch(noTouch).build())
+        .toList();
   }
 
   private List<Event> eventsOf(DraftCall.Part part) {

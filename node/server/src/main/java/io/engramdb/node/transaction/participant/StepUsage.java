@@ -7,11 +7,7 @@ import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.shard.CommandMeter;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Scratch;
-import io.engramdb.node.transaction.v1.Caller;
-import io.engramdb.node.transaction.v1.Command;
-import java.util.List;
 import java.util.function.Supplier;
 
 /** Reports the steps of drafts to what measures the use of keys: hot keys, slots, LRU and LFU. */
@@ -48,12 +44,5 @@ final class StepUsage {
         database.noteReadOfCopy(entry);
       }
     }
-  }
-
-  /** Marks the effects of a client whose writes do not count. */
-  static List<Command> withNoTouch(Host host, List<Command> effects, Caller caller) {
-    return caller.getNoTouch() && host.isExtended()
-        ? effects.stream().map(each -> each.toBuilder().setNoTouch(true).build()).toList()
-        : effects;
   }
 }
