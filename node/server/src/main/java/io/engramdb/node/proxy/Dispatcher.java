@@ -364,7 +364,8 @@ final class Dispatcher {
     }
     if ((operation.policy.changesConnection() || operation.policy == Policy.MULTI)
         && !request.optional) {
-      client.settingFailed();
+      // Later requests must not run as the wrong user, in the wrong database or without MULTI.
+      client.closeAfterReplies();
     }
     answered(request);
   }
@@ -389,6 +390,9 @@ final class Dispatcher {
         operation.waitingSinceMs = 0;
         hasUnsent = true;
         return;
+      }
+      if (plan.endsConnection()) {
+        client.closeAfterReplies();
       }
       operation.merged = operation.silent ? null : plan.merge(operation.parts).iterator();
     }

@@ -284,8 +284,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     }
   }
 
-  /** Later requests must not run as the wrong user, in the wrong database or without MULTI. */
-  void settingFailed() {
+  /** Takes no more requests, and closes after the last reply. */
+  void closeAfterReplies() {
     finishing = true;
   }
 

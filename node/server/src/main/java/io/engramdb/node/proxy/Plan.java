@@ -20,6 +20,11 @@ interface Plan {
     return false;
   }
 
+  /** Whether the client's connection closes after the reply, once all parts are answered. */
+  default boolean endsConnection() {
+    return false;
+  }
+
   /** Returns the pieces of the client's reply, which are iterated once. */
   Iterable<byte[]> merge(List<Request> parts);
 }

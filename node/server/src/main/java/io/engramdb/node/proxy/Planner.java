@@ -68,8 +68,8 @@ final class Planner {
     operation.ordered = operation.barrier || spec.keys().isEmpty() || !spec.usesData();
     if (spec.keys().isEmpty()
         && !endpoint.routes().unsharded
-        && KillPlan.suits(spec, operation.args, mirror.state)) {
-      operation.plan = new KillPlan();
+        && KillPlan.suits(spec, operation.args)) {
+      operation.plan = new KillPlan(operation.args, mirror.state.id);
       operation.barrier = true;
     }
     if (mayLeaveShard(operation)) {

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Time, memory, messages and listings on three shards are those of one server. Node 0 has the key
@@ -234,17 +237,52 @@ class OneKeyspaceTest {
     assertEquals(">2|$10|invalidate|*1|$1|d|", client.reply());
   }
 
-  @Test
-  void aKilledWorkerTakesNoJobThatFollowsTheReply() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"", " SKIPME no"})
+  void aKilledWorkerTakesNoJobThatFollowsTheReply(String option) throws Exception {
     for (int round = 1; round <= 20; round++) {
       RespSocket worker = cluster.endpoint(1);
       String id = Pipelines.id(worker);
       worker.send(round % 2 == 0 ? "BLPOP a 0\r\n" : "BLPOP a b 0\r\n");
       cluster.await(2, "CLIENT LIST ID " + id, "flags=b");
-      check(client, "CLIENT KILL ID " + id + "; RPUSH a job", ":1|:1|");
+      check(client, "CLIENT KILL ID " + id + option + "; RPUSH a job", ":1|:1|");
       assertEquals("", worker.rest());
       check(client, "LPOP a", "$3|job|");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NAME doomed SKIPME no, :2|", "SKIPME no ID %s, :1|", "%2$s, +OK|"})
+  void aClientThatKillsItselfRunsNothingAfterTheReply(String filter, String reply)
+      throws Exception {
+    RespSocket worker = cluster.endpoint(1);
+    RespSocket killer = cluster.endpoint(0);
+    check(worker, "CLIENT SETNAME doomed", "+OK|");
+    check(killer, "CLIENT SETNAME doomed; RPUSH c job; LLEN a", "+OK|:1|:0|");
+    worker.send("BLPOP a 0\r\n");
+    cluster.await(2, "CLIENT LIST NAME doomed", "flags=b");
+    String address = killer.ask("CLIENT INFO").replaceAll(".* addr=(\\S+).*", "$1");
+
+    killer.send(
+        "CLIENT KILL " + filter.formatted(Pipelines.id(killer), address) + "\r\nLPOP c\r\n");
+    assertEquals(reply, killer.reply());
+    check(client, "RPUSH a job; LLEN c", ":1|:1|");
+    assertEquals("", killer.rest());
+    if (reply.equals(":2|")) {
+      assertEquals("", worker.rest());
+      check(client, "LLEN a", ":1|");
+    } else {
+      assertEquals("*2|$1|a|$3|job|", worker.reply());
+    }
+  }
+
+  @Test
+  void aKillThatMatchesNoClientKeepsItsCaller() throws Exception {
+    check(
+        client,
+        "CLIENT KILL 127.0.0.1:1; CLIENT KILL NAME nobody SKIPME no; CLIENT KILL SKIPME no ID;"
+            + " PING",
+        "-ERR No such client|:0|-ERR syntax error|+PONG|");
   }
 
   @Test
