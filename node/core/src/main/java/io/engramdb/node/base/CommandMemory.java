@@ -23,7 +23,7 @@ public final class CommandMemory {
   private @Nullable BooleanSupplier hasChanged;
 
   private boolean mayReclaim;
-  private @Nullable Runnable onShortage;
+  private @Nullable BooleanSupplier onShortage;
   private @Nullable Exceeded refusal;
   private long largestBytes;
   private boolean overdrawn;
@@ -70,9 +70,12 @@ public final class CommandMemory {
     reservedBytes = 0;
   }
 
-  /** Sets what frees optional memory before others must yield or the command is refused. */
-  public void onShortage(@Nullable Runnable release) {
-    onShortage = release;
+  /**
+   * Sets what learns of a shortage before others must yield. If it returns true, the command will
+   * run again with less memory, and is refused now.
+   */
+  public void onShortage(@Nullable BooleanSupplier listener) {
+    onShortage = listener;
   }
 
   /**
@@ -86,6 +89,10 @@ public final class CommandMemory {
       BooleanSupplier changed = hasChanged;
       if (changed == null || demandBytes <= ALLOWANCE_BYTES) {
         reclaimIfOverdrawn(bytes);
+      } else if (onShortage != null
+          && bytes > budget.availableBytes()
+          && onShortage.getAsBoolean()) {
+        throw refuse(Exceeded.permanently());
       } else {
         leastSpareBytes = Math.min(leastSpareBytes, budget.availableBytes() - bytes);
         check(bytes, changed.getAsBoolean());
@@ -207,9 +214,6 @@ public final class CommandMemory {
       return false;
     }
     uncheckedBytes = 0;
-    if (onShortage != null && bytes > budget.availableBytes()) {
-      onShortage.run();
-    }
     return true;
   }
 

@@ -833,8 +833,9 @@ public final class Keyspace {
   }
 
   private void saveBeforeFlush(Entry entry) {
-    // A lack of memory can end the log at any key.
+    // The log can be given up at any key.
     if (owner.undoLog != null) {
+      owner.undoLog.requireRoom();
       saveFirst(entry);
       releasing(entry);
     }

@@ -77,8 +77,11 @@ final class AccessTracker implements KeyspaceObserver {
     changes.tentativeEnds(undone);
   }
 
-  /** The effects on these keys have left the open record, which may now never be sent. */
-  void effectsDropped(Set<DatabaseKey> keys) {
+  /**
+   * The effects on these keys (null: unknown) have left the open record, which may now never be
+   * sent.
+   */
+  void effectsDropped(@Nullable Set<DatabaseKey> keys) {
     if (pipeline != null) {
       dirty.lowerTo(pipeline.newestSequence(), keys);
     }

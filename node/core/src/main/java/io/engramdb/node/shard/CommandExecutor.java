@@ -625,6 +625,9 @@ public final class CommandExecutor implements TransactionPort {
       client.database = database;
       reply.rewind(mark);
       outcome.clear();
+      if (undo.repeatsOnDisk()) {
+        return attempt(spec, args, client, reply);
+      }
       outcome.metLock = client.lockedCall != null;
       return null;
     }

@@ -4,6 +4,7 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.dict.ByteHash;
 import java.util.Arrays;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * For each key the newest record that changes it, as long as that record may be uncommitted.
@@ -42,10 +43,14 @@ final class DirtyKeys {
     newestOfAny = sequence;
   }
 
-  /** No record after this one has changed these keys, or any whole database. */
-  void lowerTo(long sequence, Set<DatabaseKey> keys) {
-    for (DatabaseKey key : keys) {
-      mark(key.database(), ByteHash.of(key.name().array(), 0, key.name().length()), sequence);
+  /** No record after this one has changed these keys (null: any), or any whole database. */
+  void lowerTo(long sequence, @Nullable Set<DatabaseKey> keys) {
+    if (keys == null) {
+      Arrays.setAll(newestByPlace, place -> Math.min(newestByPlace[place], sequence));
+    } else {
+      for (DatabaseKey key : keys) {
+        mark(key.database(), ByteHash.of(key.name().array(), 0, key.name().length()), sequence);
+      }
     }
     Arrays.setAll(newestOfDatabase, database -> Math.min(newestOfDatabase[database], sequence));
     newestOfAny = Math.min(newestOfAny, sequence);

@@ -2,6 +2,7 @@ package io.engramdb.node.shard;
 
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.SpoolSpace;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -13,22 +14,36 @@ import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.UndoLog;
+import io.engramdb.node.engine.UndoSpool;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stops a script that calls for a key which it cannot use here and now, and undoes its request: the
- * script, or its whole transaction. The request then runs again, across shards or after a wait.
- * Shard thread only.
+ * script, or its whole transaction. The request then runs again, across shards or after a wait. If
+ * its undo log does not fit in memory, it runs again with one on disk. Shard thread only.
  */
 @NullMarked
-final class ScriptUndo {
+final class ScriptUndo implements UndoLog.Owner {
+  /** How a stopped request runs again. */
+  private enum Repetition {
+    NONE,
+    AFTER_WAIT,
+    ACROSS_SHARDS,
+    ON_DISK
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(ScriptUndo.class);
+
   @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
   private static final CommandError NO_UNDO =
       new CommandError(
-          "OOM", "the script needs another shard, but its undo log has exceeded the free memory");
+          "OOM", "the script needs another shard, but neither memory nor disk holds its undo log");
 
   /** After so many waits, a request that may leave the shard takes locks of its own. */
   private static final int MAX_WAITS = 3;
@@ -43,7 +58,7 @@ final class ScriptUndo {
   private final CommandMemory memory;
   private final ShardLimits limits;
 
-  /** A log of this size is neither charged to the budget nor given up. */
+  /** A log of this size is not charged to the budget, and stays in memory. */
   private final long allowanceBytes;
 
   private @Nullable UndoLog log;
@@ -51,9 +66,13 @@ final class ScriptUndo {
   private Runnable reopenTransaction = () -> {};
   private long uncheckedBytes;
   private boolean mayWait;
-  private boolean stopped;
+  private boolean mayLeave;
+  private Repetition repetition = Repetition.NONE;
 
-  /** The call for which the stopped request will wait; null if it will run across shards. */
+  /** Whether the request that was undone last is running again, or is about to. */
+  private boolean onDisk;
+
+  /** The call for which the stopped request will wait. */
   private @Nullable LockedCall lockedCall;
 
   ScriptUndo(
@@ -83,14 +102,28 @@ final class ScriptUndo {
     if (!client.scriptMayLeave && limits.locks == null) {
       return;
     }
-    log = new UndoLog(keyspaces, this::grown);
-    memory.onShortage(this::giveUpIfLarge);
+    try {
+      log = new UndoLog(keyspaces, onDisk ? openSpool() : null, this);
+    } catch (IOException e) {
+      warnOfLoss(e);
+      return;
+    }
+    memory.onShortage(this::stopIfLarge);
     tracker.tentativeBegins(this::keep);
     dropMessages = batch.messageSavepoint();
     mayWait = !client.transaction.open || client.transaction.isRepeatable();
+    mayLeave = client.scriptMayLeave;
     if (client.transaction.open) {
       saveTransaction(client.transaction);
     }
+  }
+
+  private UndoSpool openSpool() throws IOException {
+    SpoolSpace space = limits.spoolSpace;
+    if (space == null) {
+      throw new IOException("the shard has no disk");
+    }
+    return new UndoSpool(keyspaces, space);
   }
 
   private void saveTransaction(TransactionState transaction) {
@@ -106,21 +139,42 @@ final class ScriptUndo {
         };
   }
 
-  private void grown(long bytes) {
+  @Override
+  public void grown(long bytes) {
     uncheckedBytes += bytes;
     if (uncheckedBytes > CHECK_BYTES) {
       uncheckedBytes = 0;
       if (memory.budget().availableBytes() < 0) {
-        giveUpIfLarge();
+        stopIfLarge();
       }
     }
   }
 
-  /** Most scripts never need their log, so it must not make one fail. */
-  private void giveUpIfLarge() {
-    if (chargedBytes() > 0 && !stopped) {
+  /** Frees a log that memory cannot hold. Returns whether the request is stopped. */
+  private boolean stopIfLarge() {
+    if (log == null || log.isSpooled() || chargedBytes() == 0 || isStopped()) {
+      return isStopped();
+    }
+    if (mayWait || mayLeave) {
+      // Only a request that changes nothing but keys can run twice in place.
+      repetition = mayWait ? Repetition.ON_DISK : Repetition.ACROSS_SHARDS;
+      batch.abort(CommandError.DOES_NOT_FIT);
+    } else {
+      // It has waited until no key was prepared, so nothing can stop it.
       keep();
     }
+    return isStopped();
+  }
+
+  /** Most scripts never need their log, so its loss must not make one fail. */
+  @Override
+  public void spoolFailed(IOException cause) {
+    warnOfLoss(cause);
+    keep();
+  }
+
+  private static void warnOfLoss(IOException cause) {
+    LOG.warn("A large script continues without its undo log: {}", cause.toString());
   }
 
   /** Stops the request for good or for a wait, if the call meets a lock. */
@@ -133,39 +187,51 @@ final class ScriptUndo {
     if (mayWait && (waits <= MAX_WAITS || !client.scriptMayLeave)) {
       lockedCall = new LockedCall(spec, args.detached(), client.database, waits);
     }
-    stopped = mayWait;
+    if (mayWait) {
+      repetition = lockedCall == null ? Repetition.ACROSS_SHARDS : Repetition.AFTER_WAIT;
+    }
     batch.abort(KeyLocks.LOCKED);
     return true;
   }
 
   /** Stops the request, which needs another shard. */
   void leaveShard() {
-    stopped = log != null;
-    batch.abort(stopped ? CommandError.CLUSTER_DOWN : NO_UNDO);
+    if (log != null) {
+      repetition = Repetition.ACROSS_SHARDS;
+    }
+    batch.abort(isStopped() ? CommandError.CLUSTER_DOWN : NO_UNDO);
   }
 
   /** Whether the running request is going to be undone. */
-  boolean isStopped() {
-    return stopped;
+  @Override
+  public boolean isStopped() {
+    return repetition != Repetition.NONE;
+  }
+
+  /** Whether the request that {@link #end} has just undone must run again at once. */
+  boolean repeatsOnDisk() {
+    return onDisk;
   }
 
   /**
-   * Follows the handler of every request. If that was stopped, ends its batch, and sets either
-   * {@link ClientState#lockedCall} or {@link ClientState#spansShards}.
+   * Follows the handler of every request. If that was stopped, ends its batch, and sets {@link
+   * ClientState#lockedCall}, {@link ClientState#spansShards} or {@link #repeatsOnDisk}.
    *
    * @return whether the request was undone
    */
   boolean end(ClientState client) {
+    onDisk = false;
     if (log == null) {
       return false;
     }
-    if (!stopped) {
+    if (!isStopped()) {
       keep();
       return false;
     }
     try {
       log.undo();
-    } catch (ColdReadException e) {
+    } catch (ColdReadException | IOException e) {
+      LOG.warn("Cannot undo a script: {}", e.toString());
       // The batch stays aborted, so the shard rebuilds its memory.
       close(false);
       return false;
@@ -174,8 +240,11 @@ final class ScriptUndo {
     tracker.effectsDropped(log.keys());
     dropMessages.run();
     reopenTransaction.run();
-    client.lockedCall = lockedCall;
-    client.spansShards = lockedCall == null;
+    onDisk = repetition == Repetition.ON_DISK;
+    if (!onDisk) {
+      client.lockedCall = lockedCall;
+      client.spansShards = repetition == Repetition.ACROSS_SHARDS;
+    }
     close(true);
     return true;
   }
@@ -189,7 +258,7 @@ final class ScriptUndo {
     log = null;
     lockedCall = null;
     mayWait = false;
-    stopped = false;
+    repetition = Repetition.NONE;
     reopenTransaction = () -> {};
     memory.onShortage(null);
     tracker.tentativeEnds(undone);

@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.SpoolSpace;
 import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.SpanningPort;
@@ -18,6 +19,9 @@ public final class ShardLimits {
 
   /** Null without cluster mode. Set before the shard starts. */
   public @Nullable SpanningPort spanning;
+
+  /** Null if the shard has no disk. Set before the shard starts. */
+  public @Nullable SpoolSpace spoolSpace;
 
   /** Null while no transaction across shards has locked a key. */
   public @Nullable KeyLocks locks;

@@ -1,5 +1,6 @@
 package io.engramdb.node.resharding;
 
+import io.engramdb.node.base.SpoolFile;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.base.SpoolSpace;
 import io.engramdb.node.checkpoint.ShardRestorer;
 import io.engramdb.node.checkpoint.SnapshotPeers;
 import io.engramdb.node.checkpoint.SnapshotSettings;
@@ -99,6 +100,10 @@ record StorageAssembly(
                 snapshots,
                 failure -> fail(context, failure, requestRestart),
                 context.budget()));
+    durable.shard().limits().spoolSpace =
+        new SpoolSpace(
+            Path.of(configuration.text("dir")),
+            () -> diskWatch.freeBytes() - diskWatch.reserveBytes() / 2);
     return new StorageAssembly(
         log, records, members, limits, snapshots, durable, diskWatch, overflow);
   }

@@ -45,7 +45,11 @@ final class DraftingShard {
   }
 
   DraftingShard(ScriptHost scripts, boolean flash, boolean cluster) {
-    node = new MeteredShard(HEAP_BYTES, cluster, scripts, () -> random.nextLong(), flash);
+    this(scripts, flash, cluster, HEAP_BYTES);
+  }
+
+  DraftingShard(ScriptHost scripts, boolean flash, boolean cluster, long heapBytes) {
+    node = new MeteredShard(heapBytes, cluster, scripts, () -> random.nextLong(), flash);
     Host host =
         new Host(
             node.shard,

@@ -124,14 +124,14 @@ class DraftEquivalenceTest {
   /** A script that runs in place uses the same loans, on values that stay in their database. */
   @ParameterizedTest
   @EnumSource
-  void anUndoLogKeepsOrUndoesRandomChangesOfALargeValue(LargeValue kind) {
+  void anUndoLogKeepsOrUndoesRandomChangesOfALargeValue(LargeValue kind) throws Exception {
     kind.create(drafting.node, 400);
     kind.create(inPlace.node, 400);
     RandomGenerator random = new SplittableRandom(1);
     for (int round = 0; round < 10; round++) {
       List<List<String>> requests =
           Stream.generate(() -> kind.anyCommands(random)).limit(10).flatMap(List::stream).toList();
-      UndoLog log = new UndoLog(drafting.node.keyspaces, _ -> {});
+      UndoLog log = new UndoLog(drafting.node.keyspaces, null, UndoSpoolTest.PASSIVE);
       requests.forEach(drafting::runInPlace);
       if (round % 2 == 0) {
         log.undo();

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.base.SpoolSpace;
+import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.commands.DraftingShard.Draft;
 import io.engramdb.node.commands.MemorySample.Scale;
 import io.engramdb.node.engine.DatabaseKey;
@@ -22,17 +24,21 @@ import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.shard.ReplayExecutor;
 import io.engramdb.node.shard.StepRunner;
 import io.engramdb.snapshot.rdb.RdbDigest;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs transactions whose final script meets a draft's lock, so that they are undone and later
@@ -56,7 +62,10 @@ class ScriptUndoTest {
   private DraftingShard primary = newPrimary(false);
 
   private DraftingShard newPrimary(boolean flash) {
-    DraftingShard shard = new DraftingShard(scripts, flash);
+    return withReplica(new DraftingShard(scripts, flash));
+  }
+
+  private DraftingShard withReplica(DraftingShard shard) {
     replica.reset();
     replica.features().set(FeatureVersion.LATEST);
     shard.node.replica = new ReplayExecutor(shard.node.table, replica);
@@ -76,9 +85,9 @@ class ScriptUndoTest {
     checkAll(large ? Scale.HUNDREDS : Scale.SMALL);
   }
 
-  private void checkAll(Scale scale) {
+  static List<String> templates(CommandTable table) {
     String rule = "TS.CREATE a LABELS l v ; TS.CREATE b ; TS.CREATERULE a b AGGREGATION sum 2 ; ";
-    List<String> templates = new ArrayList<>(DraftEquivalenceTest.templates(primary.node.table));
+    List<String> templates = new ArrayList<>(DraftEquivalenceTest.templates(table));
     templates.addAll(
         List.of(
             rule + "MOVE a 1",
@@ -86,7 +95,11 @@ class ScriptUndoTest {
             rule + "DEL b",
             rule + "TS.ALTER a LABELS m w",
             "SET k " + "x".repeat(9000) + " ; SET k " + "y".repeat(9000)));
-    for (String template : templates) {
+    return templates;
+  }
+
+  private void checkAll(Scale scale) {
+    for (String template : templates(primary.node.table)) {
       primary.node.call("FLUSHALL");
       List<List<String>> requests =
           DraftEquivalenceTest.withFixtures(primary, scale.requests(template), scale);
@@ -104,16 +117,89 @@ class ScriptUndoTest {
       primary = newPrimary(seed % 2 == 1);
       kind.create(primary.node, random.nextInt(4) == 0 ? 10 : 400);
       for (int round = 0; round < 5; round++) {
-        List<List<String>> requests = new ArrayList<>();
-        while (requests.size() < 12) {
-          String generic = KEY_COMMANDS.get(random.nextInt(KEY_COMMANDS.size()));
-          requests.addAll(
-              random.nextInt(4) == 0 ? Scale.SMALL.requests(generic) : kind.anyCommands(random));
-        }
+        List<List<String>> requests = randomBatch(kind, random);
         primary.node.advanceClock(random.nextInt(3));
         assertDoesNotThrow(() -> undoAndRepeat(requests), "seed " + seed + ", round " + round);
       }
     }
+  }
+
+  static List<List<String>> randomBatch(LargeValue kind, RandomGenerator random) {
+    List<List<String>> requests = new ArrayList<>();
+    while (requests.size() < 12) {
+      String generic = KEY_COMMANDS.get(random.nextInt(KEY_COMMANDS.size()));
+      requests.addAll(
+          random.nextInt(4) == 0 ? Scale.SMALL.requests(generic) : kind.anyCommands(random));
+    }
+    return requests;
+  }
+
+  /** The shortage is noticed at a random record of a loan, so in the middle of a change. */
+  @ParameterizedTest
+  @EnumSource
+  void aBatchWhoseLogDoesNotFitIsUndoneFromDisk(LargeValue kind, @TempDir Path directory) {
+    AtomicInteger spools = lackMemoryForLogs(directory, Long.MAX_VALUE);
+    RandomGenerator random = new SplittableRandom(kind.name().hashCode());
+    kind.create(primary.node, 400);
+    for (int round = 1; round <= Integer.getInteger("seeds", 3); round++) {
+      String longName = "n".repeat((256 << 10) - 400 - random.nextInt(1500));
+      List<List<String>> requests = new ArrayList<>();
+      requests.add(List.of("SET", longName, "v"));
+      requests.add(List.of("DEL", ballast()));
+      requests.addAll(randomBatch(kind, random));
+      requests.add(List.of("SETRANGE", "pad" + round, "300000", "x"));
+      undoAndRepeat(requests);
+      assertEquals(2 * round, spools.get(), "the undone run and the one that stands");
+      primary.node.call("DEL", longName);
+    }
+  }
+
+  @Test
+  void aFlushWhoseLogDoesNotFitIsUndoneFromDisk(@TempDir Path directory) {
+    AtomicInteger spools = lackMemoryForLogs(directory, Long.MAX_VALUE);
+    String fill = "redis.call('select', 1) for i = 1, 10000 do redis.call('set', i, i) end";
+    primary.node.call("EVAL", fill, "0");
+    undoAndRepeat(Scale.SMALL.requests("SELECT 1 ; FLUSHDB ; SELECT 0"));
+    assertEquals(2, spools.get(), "the undone run and the one that stands");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 100_000})
+  void aScriptWhoseLogFitsNowhereStillRuns(long diskBytes, @TempDir Path directory) {
+    AtomicInteger spools = lackMemoryForLogs(directory, diskBytes);
+    String script = "redis.call('del', ARGV[1]) return redis.call('setrange', 'new', 300000, 'x')";
+    List<String> request = List.of("EVAL", script, "0", ballast());
+    lock();
+    assertEquals(":300001\r\n", primary.node.call(request));
+    assertEquals(1, spools.get());
+    assertEquals(digest(replica), digest(primary.node.keyspaces));
+  }
+
+  /** Makes memory short whenever a log is charged to the budget. Returns the count of spools. */
+  private AtomicInteger lackMemoryForLogs(Path directory, long diskBytes) {
+    primary = withReplica(new DraftingShard(scripts, false, false, 32 << 20));
+    MeteredShard node = primary.node;
+    node.budget.track(
+        Use.CLIENTS,
+        () ->
+            node.budget.usedBytes(Use.TEMPORARY) > node.shard.memory().reservedBytes()
+                ? node.budget.capacityBytes()
+                : 0);
+    AtomicInteger spools = new AtomicInteger();
+    node.shard.limits().spoolSpace =
+        new SpoolSpace(
+            directory,
+            () -> {
+              spools.incrementAndGet();
+              return diskBytes;
+            });
+    return spools;
+  }
+
+  /** Creates a key whose value is more than a log may hold for free. */
+  private String ballast() {
+    primary.node.call("SETRANGE", "ballast", "" + primary.node.budget.overdraftBytes(), "x");
+    return "ballast";
   }
 
   @Test

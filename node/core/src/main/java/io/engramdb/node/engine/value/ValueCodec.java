@@ -37,7 +37,11 @@ public final class ValueCodec {
   /** As {@link #decode(byte[])}, for a record that begins at that offset. */
   public static Value decode(byte[] array, int offset) {
     ValueInput in = new ValueInput(array, offset);
-    return switch (typeOf(in.count())) {
+    return read(typeOf(in.count()), in);
+  }
+
+  static Value read(ValueType type, ValueInput in) {
+    return switch (type) {
       case STRING -> StringValue.readFrom(in);
       case LIST -> ListValue.readFrom(in);
       case SET -> SetValue.readFrom(in);
@@ -50,8 +54,11 @@ public final class ValueCodec {
 
   /** As {@link #decode(byte[])}, for a value of that module type. */
   public static Value decode(byte[] record, ModuleType type) throws IOException {
-    return type.loader()
-        .load(new ModuleCodec.Input(new ValueInput(record, 1)), type.encodingVersion());
+    return read(type, new ValueInput(record, 1));
+  }
+
+  static Value read(ModuleType type, ValueInput in) throws IOException {
+    return type.loader().load(new ModuleCodec.Input(in), type.encodingVersion());
   }
 
   /** A number for the type. It is the first byte of a record. */

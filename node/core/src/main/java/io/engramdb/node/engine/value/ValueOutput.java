@@ -3,18 +3,27 @@ package io.engramdb.node.engine.value;
 import io.engramdb.node.engine.dict.DictNode;
 import io.engramdb.node.engine.dict.Dictionary;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A growing buffer for {@link ValueCodec}; {@link ValueInput} reads it. */
 final class ValueOutput {
 
   private static final int MAX_NUMBER_BYTES = 10;
 
+  private final @Nullable Consumer<ByteRange> sink;
   private byte[] bytes;
   private int size;
 
   ValueOutput(int expectedBytes) {
-    bytes = new byte[expectedBytes];
+    this(expectedBytes, null);
+  }
+
+  /** With a sink, the buffer passes its content on instead of growing. */
+  ValueOutput(int bufferBytes, @Nullable Consumer<ByteRange> sink) {
+    this.sink = sink;
+    bytes = new byte[bufferBytes];
   }
 
   /** Writes an unsigned LEB128 number. */
@@ -48,6 +57,11 @@ final class ValueOutput {
 
   void bytes(byte[] array, int offset, int length) {
     number(length);
+    if (sink != null && length > bytes.length) {
+      drain();
+      sink.accept(new ByteRange(array, offset, length));
+      return;
+    }
     reserve(length);
     System.arraycopy(array, offset, bytes, size, length);
     size += length;
@@ -65,9 +79,20 @@ final class ValueOutput {
   }
 
   private void reserve(int added) {
-    if (size + added > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(size + added, size + size / 2));
+    if (size + added <= bytes.length) {
+      return;
     }
+    if (sink == null) {
+      bytes = Arrays.copyOf(bytes, Math.max(size + added, size + size / 2));
+    } else {
+      drain();
+    }
+  }
+
+  /** Passes the content to the sink. */
+  void drain() {
+    Objects.requireNonNull(sink).accept(range());
+    clear();
   }
 
   void clear() {

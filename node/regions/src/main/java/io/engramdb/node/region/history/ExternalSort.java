@@ -1,7 +1,7 @@
 package io.engramdb.node.region.history;
 
+import io.engramdb.node.base.SpoolFile;
 import io.engramdb.node.checkpoint.DiskSpace;
-import io.engramdb.node.resharding.SpoolFile;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -1,6 +1,5 @@
-package io.engramdb.node.resharding;
+package io.engramdb.node.base;
 
-import io.engramdb.node.base.EphemeralCipher;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * A temporary file that is unlinked when it is opened, and always encrypted with a random key. It
- * is written, read once and cleared, any number of times. One thread.
+ * is written, read and cleared, any number of times. One thread.
  */
 @NullMarked
 public final class SpoolFile implements Closeable {
@@ -49,7 +48,7 @@ public final class SpoolFile implements Closeable {
     return new BlockReader();
   }
 
-  void clear() throws IOException {
+  public void clear() throws IOException {
     file.truncate(0);
   }
 
