@@ -214,7 +214,7 @@ class UndeclaredKeysTest {
     for (int i = 0; !client.ask("SETRANGE {b}large" + i + " 1000000 x").startsWith("-OOM"); i++) {
       assertTrue(i < 100, "the shard does not fill");
     }
-    check(client, "FCALL prime 1 b", "$-1|");
+    check(client, "DEL {b}large0 {b}large1; FCALL prime 1 b", ":2|$-1|");
     // A rebuild would break the watch.
     check(other, "WATCH {b}watched", "+OK|");
     check(client, "FCALL expire 1 b a", ":0|");
