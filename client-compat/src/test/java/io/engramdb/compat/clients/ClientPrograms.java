@@ -10,11 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.NullMarked;
 /** Running programs of {@code clients/failover}, which report events as lines of output. */
 @NullMarked
 final class ClientPrograms implements AutoCloseable {
+  /** Each poll searches the whole output, with CPU time that the programs need. */
+  private static final long POLL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
   private final Path directory;
   private final Map<String, Process> processes = new LinkedHashMap<>();
 
@@ -72,7 +77,19 @@ final class ClientPrograms implements AutoCloseable {
     return Await.value(
         () -> event + " by " + name + ":\n" + output(name),
         Cluster.HEAL_LIMIT,
-        () -> Optional.of(events(name, event)).filter(condition));
+        () -> {
+          Await.pause(POLL_PAUSE_NANOS);
+          return Optional.of(events(name, event)).filter(condition);
+        });
+  }
+
+  /** Waits until all these numbers have the event. Each of them starts the time limit again. */
+  void awaitEach(String name, String event, List<String> numbers) {
+    Set<String> missing = new HashSet<>(numbers);
+    while (!missing.isEmpty()) {
+      await(name, event, found -> found.stream().anyMatch(missing::contains))
+          .forEach(missing::remove);
+    }
   }
 
   private String output(String name) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Celery, Sidekiq, RQ and BullMQ on one endpoint URL, while their primary is killed. */
 @NullMarked
 @Tag("long")
-@Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class JobQueuesTest {
   private static final int JOBS_BEFORE_GATE = 5;
   private static final int MORE_JOBS = 20;
@@ -70,7 +70,6 @@ class JobQueuesTest {
 
   @Test
   void databaseZeroKeepsItsJobsThroughAFailoverAndAScaleOut() throws IOException {
-
     try (Cluster cluster = Cluster.start(threeShards)) {
       failOverAndScaleOut(cluster, 0);
     }
@@ -135,7 +134,7 @@ class JobQueuesTest {
     }
     queued.forEach(
         (name, acknowledged) -> {
-          programs.await(name, "finished", jobs -> jobs.containsAll(acknowledged));
+          programs.awaitEach(name, "finished", acknowledged);
           System.out.printf(
               Locale.ROOT, "%s finished all %d acknowledged jobs%n", name, acknowledged.size());
         });
