@@ -7,6 +7,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.SharedCluster;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * The same random commands to redis-server and to Engram: both must tell of the same events of
- * keys, in the same order. {@code -Dengram.seed=N} for other commands, {@code
+ * keys, in the same order. {@code -Dseed=N} for other commands, {@code
  * -Dengram.test.eventRounds=1000} for more.
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
@@ -77,9 +78,9 @@ class KeyspaceEventsDiffTest {
 
   @Test
   void bothTellOfTheSameEvents(Cluster cluster) throws IOException {
-    long seed = Long.getLong("engram.seed", 20_250_707L);
+    long seed = Seeds.or(20_250_707L);
     int rounds = Settings.size("eventRounds", 20);
-    System.out.printf("events of keys: -Dengram.seed=%d, %d rounds%n", seed, rounds);
+    System.out.printf("events of keys: -Dseed=%d, %d rounds%n", seed, rounds);
     int primary = cluster.awaitWritable();
     int events = 0;
     try (RedisServer redis = RedisServer.start()) {

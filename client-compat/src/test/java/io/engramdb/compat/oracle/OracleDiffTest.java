@@ -5,6 +5,7 @@ import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.SharedCluster;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * mode off) in two connections, replies compared byte for byte, then the whole keyspace. {@link
  * OracleRun} does the same family by family, at any size.
  *
- * <p>{@code -Dengram.seed=N} for other commands, {@code -Dengram.test.oracleRounds=1000} for more.
+ * <p>{@code -Dseed=N} for other commands, {@code -Dengram.test.oracleRounds=1000} for more.
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -37,9 +38,9 @@ class OracleDiffTest {
   @ParameterizedTest(name = "RESP{0}")
   @ValueSource(ints = {2, 3})
   void repliesAreTheSame(int protocol, Cluster cluster) throws IOException {
-    long seed = Long.getLong("engram.seed", 20_250_101L);
+    long seed = Seeds.or(20_250_101L);
     int rounds = Settings.size("oracleRounds", 40);
-    System.out.printf("oracle: -Dengram.seed=%d, %d rounds%n", seed, rounds);
+    System.out.printf("oracle: -Dseed=%d, %d rounds%n", seed, rounds);
     Map<String, String> differences = new LinkedHashMap<>();
     int primary = cluster.awaitWritable();
     try (RedisServer redis = RedisServer.start()) {

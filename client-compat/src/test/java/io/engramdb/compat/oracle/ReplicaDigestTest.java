@@ -7,6 +7,7 @@ import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Tag("long")
 class ReplicaDigestTest {
-  private static final long SEED = Long.getLong("engram.seed", 20_250_101L);
+  private static final long SEED = Seeds.or(20_250_101L);
   private static final int COMMANDS = Settings.size("digestCommands", 10_000);
   private static final int BATCH = 50;
   private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(30);

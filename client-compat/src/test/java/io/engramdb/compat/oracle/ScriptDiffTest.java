@@ -8,6 +8,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.SharedCluster;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,9 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The same random scripts to redis-server and to Engram, replies compared byte for byte, but for
  * the form of doubles.
  *
- * <p>{@code -Dengram.seed=N} for other scripts, {@code -Dengram.test.scriptRounds=1000} for more; a
- * round is a hundred scripts on an empty keyspace. It ends at its first difference, because the
- * keys may differ from there on.
+ * <p>{@code -Dseed=N} for other scripts, {@code -Dengram.test.scriptRounds=1000} for more; a round
+ * is a hundred scripts on an empty keyspace. It ends at its first difference, because the keys may
+ * differ from there on.
  */
 @SharedCluster.Wants(SharedCluster.Kind.SINGLE)
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -80,9 +81,9 @@ class ScriptDiffTest {
   @ParameterizedTest(name = "RESP{0}")
   @ValueSource(ints = {2, 3})
   void scriptsAnswerTheSame(int protocol, Cluster cluster) throws IOException {
-    long seed = Long.getLong("engram.seed", 20_250_101L);
+    long seed = Seeds.or(20_250_101L);
     int rounds = Settings.size("scriptRounds", 4);
-    System.out.printf("scripts: -Dengram.seed=%d, %d rounds%n", seed, rounds);
+    System.out.printf("scripts: -Dseed=%d, %d rounds%n", seed, rounds);
     Set<String> differences = new LinkedHashSet<>();
     try (RedisServer redis = RedisServer.start();
         RespClient theirs = redis.connect();

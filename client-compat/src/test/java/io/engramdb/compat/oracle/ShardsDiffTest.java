@@ -12,6 +12,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
  * three shards, and compares the replies, the data, each key's events and each channel's messages.
  * The rounds alternate between RESP2 and RESP3.
  *
- * <p>{@code -Dengram.seed=N} gives other commands, and {@code -Dengram.test.shardRounds=400} more.
+ * <p>{@code -Dseed=N} gives other commands, and {@code -Dengram.test.shardRounds=400} more.
  */
 @NullMarked
 @Tag("long")
@@ -53,7 +54,7 @@ class ShardsDiffTest {
   /** One key on each shard. A shard's events arrive in order, so theirs are the last. */
   private static final List<String> LAST_KEYS = List.of("{a}last", "{b}last", "{c}last");
 
-  private final long seed = Long.getLong("engram.seed", 20_261_231L);
+  private final long seed = Seeds.or(20_261_231L);
   private final int rounds = Settings.size("shardRounds", 40);
   private final int endpoint = FreePorts.consecutive(SHARDS);
   private Cluster cluster;
@@ -118,7 +119,7 @@ class ShardsDiffTest {
 
   private void compare(Server oracle, int count, LongFunction<List<Step>> commands)
       throws IOException {
-    System.out.printf("three shards: -Dengram.seed=%d, %d rounds%n", seed, count);
+    System.out.printf("three shards: -Dseed=%d, %d rounds%n", seed, count);
     Map<String, String> differences = new LinkedHashMap<>();
     int complete = 0;
     for (int i = 0; i < count && differences.size() < DIFFERENCES_SHOWN; i++) {

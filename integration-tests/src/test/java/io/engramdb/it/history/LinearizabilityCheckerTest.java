@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.engramdb.it.history.Operation.Kind;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -102,8 +103,8 @@ class LinearizabilityCheckerTest {
   /** The search against trying all orders, on histories small enough for that. */
   @Test
   void agreesWithTryingAllOrders() {
-    long seed = Long.getLong("engram.seed", System.nanoTime());
-    System.out.println("agreesWithTryingAllOrders: -Dengram.seed=" + seed);
+    long seed = Seeds.orRandom();
+    System.out.println("agreesWithTryingAllOrders: -Dseed=" + seed);
     Random random = new Random(seed);
     int linearizable = 0;
     for (int round = 0; round < 5_000; round++) {

@@ -8,6 +8,7 @@ import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.Worker;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -71,7 +72,7 @@ class CacheChurnScenario {
           "EVAL redis.call('INCR',KEYS[1])redis.call('SET',KEYS[2],ARGV[1]) 2 count# string# $",
           "EVAL return(redis.call('SET',KEYS[2],redis.call('GET',KEYS[1])or'')) 2 string# other#");
 
-  private final SplittableRandom random = new SplittableRandom(Settings.size("seed", 1));
+  private final SplittableRandom random = new SplittableRandom(Seeds.or(1));
   private final byte[] noise = new byte[2 * MAX_BYTES];
   private final LongAdder pipelines = new LongAdder();
   private final LongAdder sentBytes = new LongAdder();

@@ -12,6 +12,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.Worker;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ class PressureScenario {
   private static final List<Integer> FILL_SIZES =
       List.of(1, 60, 1000, 16_000, 17_000, 300_000, 700_000, 1 << 20, 2 << 20);
 
-  private final int seed = Settings.size("seed", 1);
+  private final long seed = Seeds.or(1);
   private final SplittableRandom random = new SplittableRandom(seed);
   private final Map<String, Long> outcomes = new ConcurrentSkipListMap<>();
   private MemoryGroups groups;

@@ -10,6 +10,7 @@ import io.engramdb.it.harness.LinkRelay;
 import io.engramdb.it.harness.ManagedRegions;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 @NullMarked
 class RegionOutageScenario {
-  private static final long SEED = Long.getLong("seed", 1);
+  private static final long SEED = Seeds.or(1);
   private static final int MEMORIES_WRITTEN = 5;
   private static final Duration LIMIT = Duration.ofMinutes(5);
 

@@ -8,6 +8,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.Worker;
 import io.engramdb.it.history.HistoryRecorder;
 import io.engramdb.it.history.LinearizabilityChecker;
+import io.engramdb.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -36,8 +37,8 @@ final class RegisterLoad implements AutoCloseable {
   }
 
   static RegisterLoad start(Cluster cluster) {
-    long seed = Long.getLong("engram.seed", System.nanoTime());
-    System.out.println("register load: -Dengram.seed=" + seed);
+    long seed = Seeds.orRandom();
+    System.out.println("register load: -Dseed=" + seed);
     return new RegisterLoad(cluster, seed);
   }
 

@@ -11,6 +11,7 @@ import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import io.engramdb.it.harness.SlotClient;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ class ReshardingScenario {
   /** The first round has no fault. Without restarts, each shard can lose one primary. */
   private void run(ClusterOptions base, int rounds, boolean restarts)
       throws IOException, InterruptedException {
-    long seed = Settings.size("seed", (int) (System.nanoTime() & 0x7fffffff));
+    long seed = Seeds.orRandom();
     System.out.println("resharding: seed " + seed + ", " + rounds + " rounds");
     Random random = new Random(seed);
     ClusterOptions options = base.withShards(2).withReplicas(1).withUser("shop", "sesame");

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.ManagedCluster;
-import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.Seeds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class ScalingCrashScenario {
   private static final Pattern STEP = Pattern.compile("\\[\\d+/\\d+] ([a-z-]+): (.*)");
   private static final Pattern SHARD = Pattern.compile("shard-(\\d+)");
 
-  private final Random random = new Random(Settings.size("seed", 1));
+  private final Random random = new Random(Seeds.or(1));
   private final Map<String, Integer> seen = new TreeMap<>();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

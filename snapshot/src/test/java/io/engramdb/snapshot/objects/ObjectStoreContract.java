@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.engramdb.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,7 +79,7 @@ public abstract class ObjectStoreContract {
   void rangesAreWhatStandsThere() throws IOException {
     byte[] bytes = random(200_000);
     store.put("x", Content.of(bytes), false);
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int i = 0; i < 30; i++) {
       int from = random.nextInt(bytes.length);

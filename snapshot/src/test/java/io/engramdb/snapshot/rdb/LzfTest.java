@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,7 @@ class LzfTest {
 
   @Test
   void whatIsCompressedBecomesWhatItWas() {
-    long seed = new Random().nextInt();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     Lzf lzf = new Lzf();
     long in = 0;

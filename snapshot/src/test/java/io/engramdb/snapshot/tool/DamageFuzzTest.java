@@ -10,6 +10,7 @@ import io.engramdb.snapshot.rdb.RdbFault;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import io.engramdb.snapshot.rdb.RdbWriter;
+import io.engramdb.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Damaged files end in a typed fault, or in content that can be written and read again; in little
  * memory, and soon. A longer run: {@code -Dengram.test.fuzzInputs=10000000}; a certain input:
- * {@code -Dengram.test.seed=SEED -Dengram.test.fuzzFrom=NUMBER -Dengram.test.fuzzInputs=1}.
+ * {@code -Dseed=SEED -Dengram.test.fuzzFrom=NUMBER -Dengram.test.fuzzInputs=1}.
  */
 class DamageFuzzTest {
   private static final int DEFAULT_INPUTS = 100_000;
@@ -53,10 +54,10 @@ class DamageFuzzTest {
 
   @Test
   void damagedFilesAreRefusedOrMakeSense() throws IOException {
-    long seed = Long.getLong("engram.test.seed", new Random().nextInt());
+    long seed = Seeds.orRandom();
     long from = Long.getLong("engram.test.fuzzFrom", 0);
     long inputs = Long.getLong("engram.test.fuzzInputs", DEFAULT_INPUTS);
-    System.out.println("DamageFuzzTest: -Dengram.test.seed=" + seed);
+    System.out.println("DamageFuzzTest: -Dseed=" + seed);
     FuzzInput source = FuzzInput.of(CORPUS);
     long startNs = System.nanoTime();
     for (long i = from; i < from + inputs; i++) {

@@ -13,6 +13,7 @@ import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.RdbWriter;
 import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamState;
+import io.engramdb.testing.Seeds;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,8 +45,8 @@ class RoundTripTest {
   @TempDir Path temp;
 
   private static long seed() {
-    long seed = Long.getLong("engram.test.seed", new Random().nextInt());
-    System.out.println("RoundTripTest: -Dengram.test.seed=" + seed);
+    long seed = Seeds.orRandom();
+    System.out.println("RoundTripTest: -Dseed=" + seed);
     return seed;
   }
 

@@ -2,6 +2,7 @@ package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.testing.Seeds;
 import io.engramdb.txlog.ratis.RatisLogCluster;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class LogChecksumTest {
 
   @Test
   void itsValuesAreThoseOfRatis() {
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     LogChecksum ours = new LogChecksum();
     PureJavaCrc32C theirs = new PureJavaCrc32C();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import io.engramdb.txlog.api.LogPosition;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.api.TxLogConfig;
@@ -104,7 +105,7 @@ class BrokenNetworkTest {
 
   @Test
   void cutsInTheMiddleOfFramesLoseAndReorderNothing() throws Exception {
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     System.out.println("cutsInTheMiddleOfFramesLoseAndReorderNothing seed " + seed);
     Random random = new Random(seed);
     try (Relayed shard = new Relayed()) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import io.engramdb.txlog.wire.Lane;
 import io.engramdb.txlog.wire.WireListener;
 import java.io.IOException;
@@ -222,7 +223,7 @@ class HostileBytesTest {
 
   @Test
   void randomBytesReachNobody() throws IOException {
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     System.out.println("randomBytesReachNobody seed " + seed);
     Random random = new Random(seed);
     for (int i = 0; i < 200; i++) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import io.engramdb.txlog.api.MemberMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,7 +47,7 @@ class MessagesTest {
 
   @Test
   void theyArriveWholeAndInOrderWhateverTheirSize() throws IOException {
-    long seed = new Random().nextLong();
+    long seed = Seeds.orRandom();
     System.out.println("messages: seed " + seed);
     Random random = new Random(seed);
     try (RatisLogCluster cluster = new RatisLogCluster(root, "ab").startAll()) {

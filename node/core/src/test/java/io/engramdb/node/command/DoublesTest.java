@@ -3,6 +3,7 @@ package io.engramdb.node.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class DoublesTest {
 
   @Test
   void everyDoubleReadsBackAndFits() {
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int i = 0; i < 200_000; i++) {
       double value = Double.longBitsToDouble(random.nextLong());

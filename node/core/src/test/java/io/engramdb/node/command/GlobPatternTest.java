@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
@@ -104,7 +105,7 @@ class GlobPatternTest {
 
   @Test
   void randomPatternsMatchWhatTheDefinitionSays() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int i = 0; i < 100_000; i++) {
       String pattern = word(random, "ab?*", 8);

@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.testing.Seeds;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * client writes, those places lie inside of its request.
  */
 class KeyPlacesTest {
-  private static final long SEED = Long.getLong("engram.seed", 20_251_218L);
+  private static final long SEED = Seeds.or(20_251_218L);
   private static final int REQUESTS_PER_COMMAND = 2_000;
   private static final int MOST_WORDS = 8;
   private static final List<String> WORDS =

@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.testing.Seeds;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -21,7 +22,7 @@ class ScoreTextTest {
 
   @Test
   void everyDecimalIsTheNearestDouble() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int i = 0; i < 200_000; i++) {
       long digits = random.nextLong() >> random.nextInt(64);

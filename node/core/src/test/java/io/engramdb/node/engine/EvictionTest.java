@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.engine.value.StringValue;
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -185,7 +186,7 @@ class EvictionTest {
 
   @Test
   void leastRecentlyUsedComesCloseToTheTrueOrderAndLeastFrequentlyUsedIsBetter() {
-    long seed = Long.getLong("seed", 7);
+    long seed = Seeds.or(7);
     double exact = exactHitRatio(seed);
     double sampled = hitRatio(EvictionPolicy.ALLKEYS_LRU, seed);
     db.clear();

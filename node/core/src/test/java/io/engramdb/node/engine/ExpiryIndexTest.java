@@ -3,6 +3,7 @@ package io.engramdb.node.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.engine.records.Records;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +21,7 @@ class ExpiryIndexTest {
 
   @Test
   void randomChangesAlwaysLeaveTheSoonestInFront() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     List<Long> present = new ArrayList<>();
     TreeMap<Long, Integer> model = new TreeMap<>();

@@ -21,6 +21,7 @@ import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.engine.value.ValueType;
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,7 +153,7 @@ class KeyspaceTest {
 
   @Test
   void theMemoryAccountIsExactAfterAnySequenceOfChanges() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     ValueLimits limits = new ValueLimits();
     limits.hashPackedEntries = 8;

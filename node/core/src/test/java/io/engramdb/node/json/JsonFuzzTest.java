@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Mutated documents and paths. {@code engram.test.fuzzInputs} sets the number of each, and {@code
- * engram.test.seed} the seed.
+ * seed} the seed.
  */
 @NullMarked
 class JsonFuzzTest {
@@ -45,7 +46,7 @@ class JsonFuzzTest {
           .split(" ", -1);
 
   private final int inputs = Integer.getInteger("engram.test.fuzzInputs", 10_000);
-  private final Random random = new Random(Long.getLong("engram.test.seed", 1));
+  private final Random random = new Random(Seeds.or(1));
 
   @Test
   void theParserAgreesWithJackson() throws IOException {

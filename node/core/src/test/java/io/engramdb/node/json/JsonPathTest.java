@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.regex.Regex;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -105,7 +106,7 @@ class JsonPathTest {
 
   @Test
   void regularExpressionsAgreeWithTheJdk() {
-    Random random = new Random(Long.getLong("engram.test.seed", 1));
+    Random random = new Random(Seeds.or(1));
     for (int i = 0; i < 3000; i++) {
       String source = (random.nextInt(5) == 0 ? "(?i)" : "") + expression(random, 2);
       Pattern oracle = Pattern.compile(source, Pattern.UNICODE_CHARACTER_CLASS);

@@ -16,6 +16,7 @@ import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVersion;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -205,7 +206,7 @@ class JsonRdbTest {
   @Test
   void mutatedValuesAreRefusedOrCanonical() throws IOException {
     int inputs = Integer.getInteger("engram.test.fuzzInputs", 20_000);
-    SplittableRandom random = new SplittableRandom(Long.getLong("engram.test.seed", 1));
+    SplittableRandom random = new SplittableRandom(Seeds.or(1));
     ModuleDecoder decoder = new ModuleDecoder(Features.installed().valueTypes(), 1 << 16);
     byte[] cbor = hex(CBOR);
     byte[] text = "{\"a\":[1.5e3,-0,\"é\\u00e9\\n\",true],\"b\":{\"a\":null}}".getBytes(UTF_8);

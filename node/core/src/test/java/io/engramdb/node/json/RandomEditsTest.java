@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.json.TreeModel.Match;
 import io.engramdb.node.json.TreeModel.Path;
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +31,7 @@ class RandomEditsTest {
   private static final List<Layout> LAYOUTS =
       List.of(JsonShard.TINY, new Layout(40, 12, 4), new Layout(200, 40, 3), Layout.DEFAULT);
 
-  private final long seed = Long.getLong("engram.test.seed", 1);
+  private final long seed = Seeds.or(1);
   private final int runs = Integer.getInteger("engram.test.runs", 8);
   private final Random random = new Random(seed);
   private JsonShard shard = new JsonShard(Layout.DEFAULT);

@@ -3,6 +3,7 @@ package io.engramdb.node.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ class LatencyHistogramTest {
 
   @Test
   void percentilesAreAtMostThreePercentTooHighAndNeverTooLow() {
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     LatencyHistogram histogram = new LatencyHistogram();
     long[] values = new long[10_000];

@@ -8,6 +8,7 @@ import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ class DumpExchangeTest {
 
   @Test
   void whatRedisDumpsComesBackEqual() throws Exception {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     System.out.println("DumpExchangeTest: -Dseed=" + seed);
     random = new SplittableRandom(seed);
     try (StockRedis started = StockRedis.start(directory)) {

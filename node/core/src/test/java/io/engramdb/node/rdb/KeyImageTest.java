@@ -15,6 +15,7 @@ import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -28,7 +29,7 @@ class KeyImageTest {
   private static final RdbKey KEY = new RdbKey(0, new byte[] {'k'}, RdbKey.NO_EXPIRY);
   private static final ValueLimits LIMITS = new ValueLimits();
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final SplittableRandom random = new SplittableRandom(seed);
   private boolean needed = true;
 

@@ -16,6 +16,7 @@ import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.rdb.RdbDigest;
 import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
@@ -34,7 +35,7 @@ class SnapshotWalkTest {
 
   @Test
   void aWalkShowsTheMomentAtWhichItBegan() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     System.out.println("SnapshotWalkTest: -Dseed=" + seed);
     random = new SplittableRandom(seed);
     keyspaces = new Keyspaces(DATABASES, null);

@@ -2,6 +2,7 @@ package io.engramdb.node.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -11,7 +12,7 @@ class RespRequestDecoderFuzzTest {
 
   private static final int ROUNDS = Integer.getInteger("engram.test.fuzzInputs", 20_000);
 
-  private final long seed = Long.getLong("engram.test.seed", 1);
+  private final long seed = Seeds.or(1);
   private final Random random = new Random(seed);
 
   @Test
@@ -40,7 +41,7 @@ class RespRequestDecoderFuzzTest {
 
   @Test
   void damagedInputInRandomPiecesGivesWhatTheNaiveParserGives() {
-    System.out.println("RespRequestDecoderFuzzTest -Dengram.test.seed=" + seed);
+    System.out.println("RespRequestDecoderFuzzTest -Dseed=" + seed);
     for (int round = 0; round < ROUNDS; round++) {
       byte[] bytes = DecoderFeed.bytes(randomInput());
       for (int damage = random.nextInt(3); damage > 0 && bytes.length > 0; damage--) {

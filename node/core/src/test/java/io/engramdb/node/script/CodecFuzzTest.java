@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -17,13 +18,13 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Feeds seeded, mutated input to cjson, cmsgpack and struct in a real Lua state. Each call must
  * return a value or a Lua error, and whatever decodes must survive a round trip. {@code
- * engram.test.fuzzInputs} sets the inputs per library, and {@code engram.test.seed} the seed.
+ * engram.test.fuzzInputs} sets the inputs per library, and {@code seed} the seed.
  */
 @Timeout(value = 1800, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CodecFuzzTest {
 
   private static final long INPUTS = Long.getLong("engram.test.fuzzInputs", 30_000);
-  private static final long SEED = Long.getLong("engram.test.seed", 1);
+  private static final long SEED = Seeds.or(1);
   private static final List<String> JSON_SCALARS =
       List.of(
           "0",

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -21,7 +22,7 @@ class AnyCommandReplayTest {
   private static final int RUNS = 12;
   private static final int COMMANDS = 3000;
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final Random random = new Random(seed);
   private final RandomRequests requests = new RandomRequests(random, List.of());
 

@@ -8,6 +8,7 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Random commands on two arrays, which are often copies of each other, against sorted maps. */
 @NullMarked
 class ArrayModelTest {
-  private static final long SEED = Long.getLong("seed", 1);
+  private static final long SEED = Seeds.or(1);
   private static final int STEPS = Integer.getInteger("array.steps", 3000);
 
   /** Indexes lie around these borders of the tree's nodes. */

@@ -24,6 +24,7 @@ import io.engramdb.snapshot.rdb.ModuleData.Float64;
 import io.engramdb.snapshot.rdb.ModuleData.Int64;
 import io.engramdb.snapshot.rdb.ModuleData.Item;
 import io.engramdb.snapshot.rdb.RdbKey;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** Bloom filters beyond the command scripts: old encodings, forged input, memory and replay. */
 @NullMarked
 class BloomFilterTest {
-  private static final long SEED = Long.getLong("seed", 1);
+  private static final long SEED = Seeds.or(1);
   private static final int ROUNDS = Integer.getInteger("bloom.rounds", 3000);
   private static final String REDIS = "MBbloom--";
   private static final String VALKEY = "bloomfltr";

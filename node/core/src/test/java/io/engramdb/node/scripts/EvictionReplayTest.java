@@ -9,6 +9,7 @@ import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.shard.ReplayExecutor;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -26,7 +27,7 @@ class EvictionReplayTest {
 
   @Test
   void replicasHoldWhatThePrimaryHasKept() {
-    long seed = Long.getLong("seed", 11);
+    long seed = Seeds.or(11);
     for (EvictionPolicy policy : EvictionPolicy.values()) {
       Random random = new Random(seed);
       TestShard shard = new TestShard(2, NOW_MS, seed);

@@ -3,6 +3,7 @@ package io.engramdb.node.scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.engine.KeyspaceValidator;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +21,7 @@ class ExpiryReplayTest {
 
   @Test
   void aReplicaEndsWithTheDataOfThePrimary() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int run = 0; run < RUNS; run++) {
       int number = run;

@@ -3,6 +3,7 @@ package io.engramdb.node.scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.engine.KeyspaceValidator;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -64,7 +65,7 @@ class FieldExpiryReplayTest {
     "EXEC",
   };
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final Random random = new Random(seed);
   private long nowMs;
 

@@ -13,6 +13,7 @@ import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.ReadMemory;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class PayloadFuzz {
   private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1500);
   private static final int ROUNDS_PER_SHARD = 500;
 
-  private final Random random = new Random(Long.getLong("seed", 1));
+  private final Random random = new Random(Seeds.or(1));
   private final List<ModuleData> originals = new ArrayList<>();
   private TestShard shard = newShard();
 

@@ -12,6 +12,7 @@ import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ final class SketchShard {
   static final String TOO_LONG = "ERR the request would run too long";
 
   final TestShard shard = new TestShard(2, 1_000_000, 1);
-  final Random random = new Random(Long.getLong("seed", 1));
+  final Random random = new Random(Seeds.or(1));
 
   SketchShard() {
     shard.keyspaces().features().set(FeatureVersion.LATEST);

@@ -9,6 +9,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.rdb.DatasetDigest;
+import io.engramdb.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class VectorShard {
   final TestShard shard = new TestShard(2, 1_000_000, 1);
-  final Random random = new Random(Long.getLong("seed", 67));
+  final Random random = new Random(Seeds.or(67));
 
   VectorShard() {
     shard.keyspaces().features().set(FeatureVersion.LATEST);

@@ -5,6 +5,7 @@ import static io.engramdb.node.server.SearchReplies.words;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Tag("long")
 class HybridFaultsTest {
-  private static final long SEED = Long.getLong("engram.test.seed", 1);
+  private static final long SEED = Seeds.or(1);
   private static final int KEYS = 120;
   private static final int WINDOW = 15;
 

@@ -16,6 +16,7 @@ import io.engramdb.node.search.index.RandomSearches;
 import io.engramdb.node.search.index.SampleDocument;
 import io.engramdb.node.search.index.SampleSearch;
 import io.engramdb.node.search.model.IndexDefinition.KeyType;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,13 +42,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three shards answer like brute force through every node and endpoint, under updates, expiry,
- * failovers and slot moves. Takes {@code -Dengram.test.rounds=N} and {@code -Dengram.test.seed=N}.
+ * failovers and slot moves. Takes {@code -Dengram.test.rounds=N} and {@code -Dseed=N}.
  */
 @NullMarked
 @Tag("long")
 class SearchFaultsTest {
   private static final int ROUNDS = Integer.getInteger("engram.test.rounds", 4);
-  private static final long SEED = Long.getLong("engram.test.seed", 1);
+  private static final long SEED = Seeds.or(1);
   private static final int KEYS = 200;
   private static final int MOVES_PER_ROUND = 4;
 

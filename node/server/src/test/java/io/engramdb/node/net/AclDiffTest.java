@@ -3,6 +3,7 @@ package io.engramdb.node.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -73,7 +74,7 @@ class AclDiffTest extends ServerClients {
   @Test
   void bothJudgeAlike() throws Exception {
     assumeTrue(oracle, "-Doracle=PORT must name a running redis-server");
-    long seed = Long.getLong("seed", 3);
+    long seed = Seeds.or(3);
     Random random = new Random(seed);
     String[] rulesToGive = items(RULES);
     List<String> differences = new ArrayList<>();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.lang.classfile.ClassTransform;
 import java.util.List;
 import java.util.Locale;
@@ -39,7 +40,7 @@ class ScalingSimulationTest {
   }
 
   private static void check(String kind, int firstSeed, int count) {
-    Long only = Long.getLong("seed");
+    Long only = Seeds.chosen();
     long[] seeds =
         only == null ? LongStream.range(firstSeed, firstSeed + count).toArray() : new long[] {only};
     Map<Long, String> failures = new TreeMap<>();

@@ -3,6 +3,7 @@ package io.engramdb.node.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,7 +26,7 @@ class SimulationTest {
   private static final long DEFAULT_SECONDS = 8;
   private static final long LONG_SECONDS = 60;
   private static final int MAX_THREADS = 8;
-  private static final long FIRST_SEED = Long.getLong("sim.first.seed", 1);
+  private static final long FIRST_SEED = Seeds.or(1);
 
   @Test
   void nothingAcknowledgedIsLostAndNothingReadIsStale() throws Throwable {
@@ -39,9 +40,8 @@ class SimulationTest {
   }
 
   private static void runSeeds(long seconds) throws Throwable {
-    String only = System.getProperty("seed");
-    if (only != null) {
-      run(Long.parseLong(only));
+    if (Seeds.chosen() != null && System.getProperty("sim.seconds") == null) {
+      run(FIRST_SEED);
       return;
     }
     long endNanos = System.nanoTime() + Long.getLong("sim.seconds", seconds) * 1_000_000_000;

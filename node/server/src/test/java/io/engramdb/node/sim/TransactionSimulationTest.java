@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.sim.History.Outcome;
 import io.engramdb.node.sim.TransactionSchedules.Schedule;
+import io.engramdb.testing.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,7 +38,7 @@ class TransactionSimulationTest {
   @Tag("long")
   @Test
   void manySeeds() {
-    Long only = Long.getLong("seed");
+    Long only = Seeds.chosen();
     long first = only == null ? 1 : only;
     int count = only == null ? Integer.getInteger("sim.seeds", 30) : 1;
     Map<Long, String> failures = new TreeMap<>();

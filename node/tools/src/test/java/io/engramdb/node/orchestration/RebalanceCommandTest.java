@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.orchestration.SlotPlan.Move;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -48,7 +49,7 @@ class RebalanceCommandTest {
 
   @Test
   void whateverTheBeginningTheEndIsEven() {
-    long seed = new Random().nextLong();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int round = 0; round < 50; round++) {
       int count = 1 + random.nextInt(9);

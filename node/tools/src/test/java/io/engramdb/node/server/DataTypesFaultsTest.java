@@ -23,6 +23,7 @@ import io.engramdb.node.restore.SeedFile;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.ReadWatcher;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 class DataTypesFaultsTest {
-  private static final long SEED = Long.getLong("engram.test.seed", 1);
+  private static final long SEED = Seeds.or(1);
   private static final String DEBUG = "enable-debug-command yes";
   private static final String FEATURES = "feature_version:" + FeatureVersion.LATEST.number();
 

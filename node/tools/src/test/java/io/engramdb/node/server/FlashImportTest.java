@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -26,7 +27,7 @@ class FlashImportTest {
 
   @TempDir Path directory;
 
-  private final long seed = Long.getLong("seed", 1);
+  private final long seed = Seeds.or(1);
 
   private LoneNode tieredNode() throws Exception {
     String flags = "--flash-size 64mb --cluster-enabled no --enable-debug-command yes --maxmemory ";

@@ -11,6 +11,7 @@ import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.ObjectStoreContract;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,7 @@ class SealedObjectsTest extends ObjectStoreContract {
   @Test
   void anyByteThatIsChangedShows() throws IOException {
     byte[] good = sealed();
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int i = 0; i < 100; i++) {
       byte[] bad = good.clone();
@@ -138,7 +139,7 @@ class SealedObjectsTest extends ObjectStoreContract {
     byte[] whole = sealed();
     SealedContent content = new SealedContent("x", Content.of(random()), KEY);
     assertEquals(whole.length, content.sizeBytes());
-    long seed = System.nanoTime();
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     for (int i = 0; i < 50; i++) {
       int from = i == 0 ? SealHeader.SIZE_BYTES : random.nextInt(whole.length);

@@ -2,6 +2,7 @@ package io.engramdb.node.engine.value;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.testing.Seeds;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Against the bits one by one. */
 class BitOpsTest {
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final Random random = new Random(seed);
 
   private static boolean bit(byte[] bytes, long place) {

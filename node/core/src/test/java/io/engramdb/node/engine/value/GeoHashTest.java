@@ -3,12 +3,13 @@ package io.engramdb.node.engine.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class GeoHashTest {
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final Random random = new Random(seed);
 
   private double longitude() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class HashValueTest {
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final Random random = new Random(seed);
   private final ValueLimits limits = new ValueLimits();
 

@@ -2,6 +2,7 @@ package io.engramdb.node.engine.value;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ListpackTest {
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final Random random = new Random(seed);
 
   private static List<String> content(Listpack pack) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.scripts.ElementText;
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +21,7 @@ class StreamValueTest {
   private static final int RUNS = 60;
   private static final int STEPS = 600;
 
-  private final long seed = Long.getLong("seed", System.nanoTime());
+  private final long seed = Seeds.orRandom();
   private final Random random = new Random(seed);
   private final ValueLimits limits = new ValueLimits();
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
@@ -49,7 +50,7 @@ class StringValueTest {
 
   @Test
   void randomChangesAgreeWithAPlainArray() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seeds.orRandom();
     Random random = new Random(seed);
     StringValue value = of("");
     byte[] model = new byte[0];

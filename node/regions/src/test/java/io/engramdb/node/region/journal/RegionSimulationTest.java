@@ -1,5 +1,6 @@
 package io.engramdb.node.region.journal;
 
+import io.engramdb.testing.Seeds;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -10,14 +11,12 @@ class RegionSimulationTest {
 
   @Test
   void regionsConvergeToOneServer() {
-    Long seed = Long.getLong("seed");
-    run(seed == null ? LongStream.range(0, 4) : LongStream.of(seed), simulation -> {});
+    run(Seeds.orRange(0, 4), simulation -> {});
   }
 
   @Test
   void theyDoSoWithJournalsOnDiskAndFullHeaps() {
-    Long seed = Long.getLong("seed");
-    run(seed == null ? LongStream.range(0, 4) : LongStream.of(seed), RegionSimulationTest::squeeze);
+    run(Seeds.orRange(0, 4), RegionSimulationTest::squeeze);
   }
 
   private static void squeeze(RegionSimulation simulation) {

@@ -14,6 +14,7 @@ import io.engramdb.node.feature.Features;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.Reread.Slice;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -324,8 +325,7 @@ class SpilledJournalTest {
 
   @Test
   void regionsConvergeToOneServer() {
-    Long seed = Long.getLong("seed");
-    simulate(seed == null ? LongStream.range(0, 4) : LongStream.of(seed));
+    simulate(Seeds.orRange(0, 4));
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.QueryMemory;
 import io.engramdb.node.search.model.SearchErrors;
 import io.engramdb.node.search.query.QueryDefaults;
+import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Random requests are parsed, evaluated and answered. {@code engram.test.fuzzInputs} sets their
- * number, and {@code engram.test.seed} the seed.
+ * number, and {@code seed} the seed.
  */
 class SearchFuzzTest {
   private static final String SCHEMA =
@@ -41,7 +42,7 @@ class SearchFuzzTest {
 
   private final int inputs = Integer.getInteger("engram.test.fuzzInputs", 4_000);
   private final QueryMemory memory = new QueryMemory(256 << 20);
-  private final long seed = Long.getLong("engram.test.seed", 1);
+  private final long seed = Seeds.or(1);
 
   @Test
   @Timeout(value = 3600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

@@ -10,6 +10,7 @@ import io.engramdb.node.search.model.Match;
 import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Scorer;
+import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +28,7 @@ class TextIndexPropertyTest {
   private static final String[] ENDINGS = {"", "", "", "s", "ing", "ed"};
   private static final String LETTERS = "abdéo";
 
-  private final Random random = new Random(Long.getLong("seed", 1));
+  private final Random random = new Random(Seeds.or(1));
   private final TextFixture fixture =
       new TextFixture("STOPWORDS 1 the SCHEMA n NUMERIC a TEXT b TEXT WEIGHT 2.5 c TEXT NOSTEM");
   private final List<Field> fields = fixture.definition.fields().subList(1, 4);
