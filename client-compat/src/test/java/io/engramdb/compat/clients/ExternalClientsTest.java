@@ -40,9 +40,11 @@ class ExternalClientsTest {
   private static final Duration EXIT_LIMIT = Duration.ofMinutes(3);
   static final String PYTHON = "/usr/bin/python3";
   private static final int LEAST_NODE_VERSION = 20;
+  private static final String LOCK_FILE = "package-lock.json";
   private static final List<String> NODE_FILES =
       List.of(
           "package.json",
+          LOCK_FILE,
           "checks.mjs",
           "ioredis.mjs",
           "node-redis.mjs",
@@ -140,7 +142,7 @@ class ExternalClientsTest {
     }
   }
 
-  /** The programs with their packages beside them, installed once into target/. */
+  /** The programs with their packages beside them, installed into target/ once per lock file. */
   static synchronized Path nodeClients() throws IOException {
     requireNode();
     Path installed = Settings.target().resolve("node-clients");
@@ -151,14 +153,16 @@ class ExternalClientsTest {
           installed.resolve(file),
           StandardCopyOption.REPLACE_EXISTING);
     }
-    if (!Files.isDirectory(installed.resolve("node_modules/redis"))
-        || !Files.isDirectory(installed.resolve("node_modules/bullmq"))) {
+    Path lock = installed.resolve(LOCK_FILE);
+    Path installedLock = installed.resolve("node_modules/installed-lock.json");
+    if (!Files.exists(installedLock) || Files.mismatch(lock, installedLock) >= 0) {
       Command.run(
               INSTALL_LIMIT,
               installed,
               Map.of(),
-              List.of("npm", "install", "--no-audit", "--no-fund", "--no-package-lock"))
+              List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"))
           .orFail();
+      Files.copy(lock, installedLock);
     }
     return installed;
   }

@@ -63,7 +63,7 @@ class SearchClientsTest {
             file, INSTALLED.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
     }
-    run(List.of("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund"));
+    run(List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"));
 
     ClusterOptions single = ClusterOptions.plain().withReplicas(0).with("--single-node");
     int endpoint = FreePorts.consecutive(SHARDS);
