@@ -30,10 +30,6 @@ import org.junit.jupiter.api.Test;
  */
 class DamageFuzzTest {
   private static final int DEFAULT_INPUTS = 100_000;
-  private static final Path CORPUS =
-      Path.of(
-          System.getProperty(
-              "engram.rdb.corpus", System.getProperty("engram.root") + "/../shared/rdb-corpus"));
 
   /** What a reader has of its own: a buffer, tables of the smallest size and a claim or two. */
   private static final long FIXED_BYTES = 2 << 20;
@@ -58,7 +54,7 @@ class DamageFuzzTest {
     long from = Long.getLong("engram.test.fuzzFrom", 0);
     long inputs = Long.getLong("engram.test.fuzzInputs", DEFAULT_INPUTS);
     System.out.println("DamageFuzzTest: -Dseed=" + seed);
-    FuzzInput source = FuzzInput.of(CORPUS);
+    FuzzInput source = new FuzzInput();
     long startNs = System.nanoTime();
     for (long i = from; i < from + inputs; i++) {
       byte[] input = source.make(new Random(seed + i * 0x9E3779B97F4A7C15L));

@@ -13,6 +13,8 @@ import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.RdbVisitor;
+import io.engramdb.testing.rdb.RedisServer;
+import io.engramdb.testing.rdb.ServerContent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -4,16 +4,15 @@ import io.engramdb.snapshot.rdb.RdbBytes;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.RdbWriter;
+import io.engramdb.testing.rdb.OutsideCorpus;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /**
  * Damaged RDB files. Some are good ones with bytes, numbers or stretches changed; others are put
@@ -53,7 +52,7 @@ final class FuzzInput {
 
   private final List<byte[]> seeds = new ArrayList<>();
 
-  FuzzInput(Path corpus) throws IOException {
+  FuzzInput() throws IOException {
     for (int i = 0; i < SEEDS; i++) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       int version = RdbVersion.OLDEST_WRITTEN + i % 4;
@@ -66,13 +65,10 @@ final class FuzzInput {
       writer.end();
       addSeed(out.toByteArray());
     }
-    if (Files.isDirectory(corpus)) {
-      try (Stream<Path> files = Files.walk(corpus)) {
-        for (Path file : files.filter(each -> each.toString().endsWith(".rdb")).sorted().toList()) {
-          if (Files.size(file) <= MAX_SEED_SIZE_BYTES) {
-            addSeed(Files.readAllBytes(file));
-          }
-        }
+    for (List<Path> files :
+        List.of(OutsideCorpus.valid(), OutsideCorpus.corrupt(), OutsideCorpus.refused())) {
+      for (Path file : files) {
+        addSeed(Files.readAllBytes(file));
       }
     }
   }
@@ -339,15 +335,6 @@ final class FuzzInput {
           file.raw(new byte[15]).raw(random.nextInt(20) == 0 ? 9 : k);
         }
       }
-    }
-  }
-
-  /** Several seeds may fail to be made only if a file can't be read, which is the disk's fault. */
-  static FuzzInput of(Path corpus) {
-    try {
-      return new FuzzInput(corpus);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

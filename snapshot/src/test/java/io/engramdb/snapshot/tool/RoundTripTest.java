@@ -14,6 +14,8 @@ import io.engramdb.snapshot.rdb.RdbWriter;
 import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamState;
 import io.engramdb.testing.Seeds;
+import io.engramdb.testing.rdb.RedisServer;
+import io.engramdb.testing.rdb.ServerContent;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,10 +1,9 @@
 package io.engramdb.node.rdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.Keyspaces;
@@ -17,41 +16,31 @@ import io.engramdb.snapshot.rdb.RdbReader;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.RdbWriter;
+import io.engramdb.testing.rdb.OutsideCorpus;
+import io.engramdb.testing.rdb.ServerFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Foreign files go into the engine and out of it again with equal content. The folder lies beside
- * the checkout, or where {@code -Dengram.rdb.corpus=DIR} says; without it the test is skipped.
- */
+/** The files of other servers go into the engine and out of it again with equal content. */
 class CorpusLoadTest {
 
   private static final int DATABASES = 64;
 
-  private static final Path CORPUS =
-      Path.of(System.getProperty("engram.rdb.corpus", "../../../shared/rdb-corpus"));
-
   @TestFactory
-  Stream<DynamicTest> goodFilesGoInAndOut() throws IOException {
-    assumeTrue(
-        Files.isDirectory(CORPUS),
-        "-Dengram.rdb.corpus must name the RDB corpus; there is no " + CORPUS);
-    List<Path> files;
-    try (Stream<Path> all = Files.list(CORPUS)) {
-      files = all.filter(file -> file.toString().endsWith(".rdb")).sorted().toList();
-    }
-    assertFalse(files.isEmpty(), "no RDB file is in " + CORPUS);
-    return files.stream()
-        .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> check(file)));
+  Stream<DynamicTest> goodFilesGoInAndOut(@TempDir Path temp) throws IOException {
+    return Stream.concat(
+        ServerFile.all().map(kind -> dynamicTest("" + kind, () -> check(kind.write(temp).file()))),
+        OutsideCorpus.valid().stream()
+            .map(file -> dynamicTest(file.getFileName().toString(), () -> check(file))));
   }
 
   private static RdbReader reader(Path file) throws IOException {

@@ -1,4 +1,4 @@
-package io.engramdb.snapshot.tool;
+package io.engramdb.testing.rdb;
 
 import io.engramdb.testing.FreePorts;
 import java.io.BufferedInputStream;
@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A stock redis-server on a free port, with a client of a few lines. Bytes are ISO 8859-1 text. */
-final class RedisServer implements AutoCloseable {
+public final class RedisServer implements AutoCloseable {
   private static final long START_LIMIT_MS = 30_000;
-  private static final long POLL_MS = 20;
+  private static final long POLL_MS = 5;
   private static final int END_LIMIT_SECONDS = 10;
   private static final int READ_LIMIT_MS = 60_000;
 
@@ -41,12 +41,15 @@ final class RedisServer implements AutoCloseable {
   }
 
   /** Starts one that loads {@code dump.rdb} of the directory, if that is there, and checks all. */
-  static RedisServer start(Path directory, String... flags) throws IOException {
+  public static RedisServer start(Path directory, String... flags) throws IOException {
+    return start("redis-server", directory, flags);
+  }
+
+  static RedisServer start(String program, Path directory, String... flags) throws IOException {
     int port = FreePorts.one();
     Path log = directory.resolve("redis.log");
     List<String> command =
-        new ArrayList<>(
-            List.of("redis-server", "--port", "" + port, "--bind", "127.0.0.1", "--save", ""));
+        new ArrayList<>(List.of(program, "--port", "" + port, "--bind", "127.0.0.1", "--save", ""));
     command.addAll(List.of("--dir", directory.toString(), "--databases", "64"));
     command.addAll(List.of("--sanitize-dump-payload", "yes", "--enable-debug-command", "yes"));
     command.addAll(List.of(flags));
@@ -58,7 +61,7 @@ final class RedisServer implements AutoCloseable {
               .redirectOutput(log.toFile())
               .start();
     } catch (IOException e) {
-      throw new AssertionError("missing on this machine: apt-get install redis-server", e);
+      throw new AssertionError("cannot start " + program + "; ./engram test installs it", e);
     }
     RedisServer server = new RedisServer(process, directory, log, port);
     server.awaitAnswer();
@@ -66,7 +69,7 @@ final class RedisServer implements AutoCloseable {
   }
 
   /** The version of the files and payloads that it writes: 10 for Redis 7.0, 11 for 7.2. */
-  int rdbVersion() throws IOException {
+  public int rdbVersion() throws IOException {
     call("SET", "probe", "x");
     String payload = call("DUMP", "probe").toString();
     call("DEL", "probe");
@@ -92,9 +95,9 @@ final class RedisServer implements AutoCloseable {
     }
   }
 
-  private static void pollPause() {
+  private void pollPause() {
     try {
-      Thread.sleep(POLL_MS);
+      process.waitFor(POLL_MS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -108,12 +111,12 @@ final class RedisServer implements AutoCloseable {
   }
 
   /** Where it keeps its files. */
-  Path file() {
+  public Path file() {
     return directory.resolve("dump.rdb");
   }
 
   /** A command and its reply: text, number, list, or null; an error fails. */
-  Object call(Object... words) throws IOException {
+  public Object call(Object... words) throws IOException {
     ByteArrayOutputStream request = new ByteArrayOutputStream();
     request.writeBytes(("*" + words.length + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
     for (Object word : words) {
@@ -165,7 +168,7 @@ final class RedisServer implements AutoCloseable {
   }
 
   /** Digest of everything, as the server computes it. */
-  String digest() throws IOException {
+  public String digest() throws IOException {
     return call("DEBUG", "DIGEST").toString();
   }
 

@@ -1,4 +1,4 @@
-package io.engramdb.snapshot.tool;
+package io.engramdb.testing.rdb;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -8,13 +8,13 @@ import java.util.Random;
 import java.util.function.IntFunction;
 
 /** Keys of all types and encodings in a real server. */
-final class ServerContent {
+public final class ServerContent {
   private static final String LIBRARY =
       "#!lua name=%s\nredis.register_function('%s', function(keys, args) return args[1] end)";
 
   private ServerContent() {}
 
-  static void fill(RedisServer server, Random random) throws IOException {
+  public static void fill(RedisServer server, Random random) throws IOException {
     strings(server, random);
     lists(server, random);
     setsAndHashes(server, random);
@@ -28,7 +28,7 @@ final class ServerContent {
   }
 
   /** What {@code DEBUG DIGEST} leaves out: groups of streams, functions, expiry to the ms. */
-  static String details(RedisServer server) throws IOException {
+  public static String details(RedisServer server) throws IOException {
     StringBuilder all = new StringBuilder();
     for (String key : List.of("stream:groups", "stream:deleted", "stream:empty", "stream:large")) {
       all.append(server.call("XINFO", "STREAM", key, "FULL", "COUNT", 0)).append('\n');
@@ -100,7 +100,7 @@ final class ServerContent {
     server.call("GEOADD", "geo", "13.36", "38.11", "Palermo", "15.08", "37.50", "Catania");
   }
 
-  private static void streams(RedisServer server, Random random) throws IOException {
+  static void streams(RedisServer server, Random random) throws IOException {
     for (int i = 0; i < 500; i++) {
       String id = 1000 + i / 3 + "-" + (1 + i % 3);
       server.call("XADD", "stream:large", id, "field", "v" + i, "other", random.nextInt());
