@@ -1,17 +1,20 @@
 package io.engramdb.node.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.engramdb.node.server.ReferenceServer;
 import io.engramdb.testing.Seeds;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random rules and who may run what by them: with {@code -Doracle=PORT} the server and the
- * redis-server there must say the same. {@code -Dseed=N} for other rules.
+ * Random rules and who may run what by them: the server and a redis-server must say the same.
+ * {@code -Dseed=N} for other rules.
  */
 class AclDiffTest extends ServerClients {
 
@@ -72,15 +75,19 @@ class AclDiffTest extends ServerClients {
   }
 
   @Test
-  void bothJudgeAlike() throws Exception {
-    assumeTrue(oracle, "-Doracle=PORT must name a running redis-server");
+  void bothJudgeAlike(@TempDir Path directory) throws Exception {
+    try (ReferenceServer redis = ReferenceServer.redis(directory);
+        RespSocket theirs = new RespSocket(redis.port);
+        RespSocket ours = local.connect()) {
+      compare(theirs, ours);
+    }
+  }
+
+  private static void compare(RespSocket theirs, RespSocket ours) throws Exception {
     long seed = Seeds.or(3);
     Random random = new Random(seed);
     String[] rulesToGive = items(RULES);
     List<String> differences = new ArrayList<>();
-    RespSocket theirs = client();
-    RespSocket ours = new RespSocket(local.port);
-    clients.add(ours);
     int asked = 0;
     for (int round = 0; round < ROUNDS; round++) {
       theirs.ask("acl deluser u");
@@ -100,10 +107,13 @@ class AclDiffTest extends ServerClients {
       if (!a.equals(b)) {
         differences.add("getuser " + rules + ": " + a + " / " + b);
       }
-      for (String template : items(COMMANDS)) {
-        String command = fill(template, random);
-        String c = theirs.ask("acl dryrun u " + command);
-        String d = ours.ask("acl dryrun u " + command);
+      List<String> commands = Stream.of(items(COMMANDS)).map(each -> fill(each, random)).toList();
+      String pipeline = "acl dryrun u " + String.join("\r\nacl dryrun u ", commands) + "\r\n";
+      theirs.send(pipeline);
+      ours.send(pipeline);
+      for (String command : commands) {
+        String c = theirs.reply();
+        String d = ours.reply();
         asked++;
         if (!c.equals(d)) {
           differences.add("dryrun " + command + " with" + rules + ": " + c + " / " + d);

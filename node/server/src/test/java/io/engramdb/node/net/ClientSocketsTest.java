@@ -3,7 +3,6 @@ package io.engramdb.node.net;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.engramdb.node.security.UserRegistry;
 import java.io.IOException;
@@ -15,19 +14,25 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(60)
 class ClientSocketsTest {
   private static final int QUIET_MS = 300;
   private static final int LIMIT_MS = 10_000;
 
+  /** Containers often forbid io_uring. */
+  static Stream<TransportChoice> nativeTransports() {
+    return Stream.of(TransportChoice.IO_URING, TransportChoice.EPOLL)
+        .filter(TransportChoice::isAvailable);
+  }
+
   @ParameterizedTest
-  @EnumSource(names = {"IO_URING", "EPOLL"})
+  @MethodSource("nativeTransports")
   void releasesAClientThatIsBlockedInAWrite(TransportChoice transport) throws Exception {
-    assumeTrue(transport.isAvailable(), transport + " is not available");
     CompletableFuture<Void> stuck = new CompletableFuture<>();
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     try (LocalServer local =
