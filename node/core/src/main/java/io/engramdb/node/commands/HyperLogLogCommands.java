@@ -280,7 +280,8 @@ public final class HyperLogLogCommands implements CommandFamily {
       HyperLogLog.toDense(target);
     }
     for (int i = 0; i < registers.length; i++) {
-      if (registers[i] > HyperLogLog.get(target, i)) {
+      // Reading a register of a sparse target scans it from its start.
+      if (registers[i] > 0 && registers[i] > HyperLogLog.get(target, i)) {
         HyperLogLog.raise(target, i, registers[i], sparseBytes(cx));
       }
     }

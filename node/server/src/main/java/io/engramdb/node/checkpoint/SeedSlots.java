@@ -93,7 +93,7 @@ final class SeedSlots {
 
   /** Answers the slots that are in no file. */
   private SlotSet decide() {
-    SlotSet missing = SlotSet.NONE;
+    List<SlotSet.Range> missing = new ArrayList<>();
     for (int slot = 0; slot < SlotSet.COUNT; slot++) {
       fileOfSlot[slot] = NOBODY;
       for (int file = 0; file < heads.size(); file++) {
@@ -103,10 +103,10 @@ final class SeedSlots {
         }
       }
       if (fileOfSlot[slot] == NOBODY) {
-        missing = missing.plus(SlotSet.of(slot, slot));
+        missing.add(new SlotSet.Range(slot, slot));
       }
     }
-    return missing;
+    return SlotSet.of(missing);
   }
 
   /**

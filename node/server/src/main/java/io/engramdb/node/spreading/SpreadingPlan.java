@@ -15,7 +15,7 @@ public final class SpreadingPlan {
   private final List<Placement> placements;
   private final Map<String, Integer> perProcess = new HashMap<>();
   private final Map<String, Integer> perZone = new HashMap<>();
-  private final Map<String, Site> targets = new TreeMap<>();
+  private final Map<String, Site> targets = new HashMap<>();
 
   private SpreadingPlan(List<Placement> placements) {
     this.placements = placements.stream().sorted(Comparator.comparing(Placement::shard)).toList();
@@ -29,15 +29,16 @@ public final class SpreadingPlan {
     while (improving) {
       improving = plan.takeBestStep();
     }
-    return plan.targets;
+    return new TreeMap<>(plan.targets);
   }
 
   private boolean takeBestStep() {
     long bestGain = 0;
     Map.Entry<Placement, Site> best = null;
     for (Placement placement : placements) {
+      Site primary = planned(placement);
       for (Site candidate : placement.candidates()) {
-        long gain = gain(planned(placement), candidate);
+        long gain = gain(primary, candidate);
         if (gain > bestGain) {
           bestGain = gain;
           best = Map.entry(placement, candidate);
