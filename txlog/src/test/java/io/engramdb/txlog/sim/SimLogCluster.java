@@ -7,7 +7,6 @@ import io.engramdb.txlog.api.MemberMessages;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,15 +46,21 @@ public final class SimLogCluster {
 
   private final Map<String, MemberMessages.Receiver> receivers = new HashMap<>();
   private final Map<String, Long> linkBusyUntilNs = new HashMap<>();
-  private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::atNs).thenComparingLong(Event::number));
+  private final PriorityQueue<Event> events = new PriorityQueue<>();
   private long nowNs = 1_000_000_000;
   private long eventNumber;
 
   /** The committed log as first seen anywhere: whoever commits something else breaks Raft. */
   private final List<SimEntry> agreed = new ArrayList<>();
 
-  private record Event(long atNs, long number, Runnable action) {}
+  private record Event(long atNs, long number, Runnable action) implements Comparable<Event> {
+    @Override
+    public int compareTo(Event other) {
+      return atNs == other.atNs
+          ? Long.compare(number, other.number)
+          : Long.compare(atNs, other.atNs);
+    }
+  }
 
   /** A shard that has never run, with the given members. */
   public SimLogCluster(long seed, SimOptions options, List<Member> members) {

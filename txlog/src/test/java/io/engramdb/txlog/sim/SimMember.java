@@ -590,16 +590,21 @@ final class SimMember {
       return;
     }
     long index = previous;
+    boolean membersMayDiffer = false;
     for (SimEntry entry : entries) {
       index++;
       if (index <= disk.lastIndex() && disk.termAt(index) != entry.term()) {
         truncate(index);
+        membersMayDiffer = true;
       }
       if (index > disk.lastIndex()) {
         disk.log.add(entry);
+        membersMayDiffer |= entry.members() != null;
       }
     }
-    readMembers();
+    if (membersMayDiffer) {
+      readMembers();
+    }
     pendingAcks.add(new PendingAck(from, term, index));
     commitTo(Math.min(leaderCommit, index));
     acknowledge();

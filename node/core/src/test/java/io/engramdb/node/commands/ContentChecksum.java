@@ -6,7 +6,7 @@ import io.engramdb.snapshot.rdb.KeyVisitor;
 import io.engramdb.snapshot.rdb.RdbKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /** Detects changes of a database, many times faster than {@code DEBUG DIGEST}. Ignores times. */
@@ -32,6 +32,17 @@ final class ContentChecksum extends KeyVisitor {
     return checksum.sum;
   }
 
+  /** Unlike Arrays.hashCode, this is fast without the optimizing compiler. */
+  private static long hash(byte[]... parts) {
+    long hash = 0;
+    for (byte[] part : parts) {
+      CRC32C checksum = new CRC32C();
+      checksum.update(part);
+      hash = 31 * hash + checksum.getValue() + 1;
+    }
+    return hash;
+  }
+
   private void add(long first, long second) {
     long mixed = (first * 0x9E3779B97F4A7C15L + second) * keyFactor;
     sum += mixed ^ (mixed >>> 29);
@@ -39,7 +50,7 @@ final class ContentChecksum extends KeyVisitor {
 
   @Override
   protected void begin(RdbKey key, Kind kind, long count) {
-    keyFactor = 2L * Arrays.hashCode(key.name()) + 1;
+    keyFactor = 2 * hash(key.name()) + 1;
     position = 0;
     add(kind.name().hashCode() + count, key.expireAtMs());
   }
@@ -52,27 +63,27 @@ final class ContentChecksum extends KeyVisitor {
 
   @Override
   public void element(byte[] element) {
-    add(Arrays.hashCode(element), position++);
+    add(hash(element), position++);
   }
 
   @Override
   public void member(byte[] member) {
-    add(Arrays.hashCode(member), 0);
+    add(hash(member), 0);
   }
 
   @Override
   public void scoredMember(byte[] member, double score) {
-    add(Arrays.hashCode(member), Double.hashCode(score));
+    add(hash(member), Double.hashCode(score));
   }
 
   @Override
   public void field(byte[] field, byte[] value, long expireAtMs) {
-    add(Arrays.hashCode(field), 2L * Arrays.hashCode(value) + Long.signum(expireAtMs));
+    add(hash(field), 2 * hash(value) + Long.signum(expireAtMs));
   }
 
   @Override
   public void streamEntry(long ms, long sequence, byte[][] fieldsAndValues) {
-    add(ms ^ (sequence << 32), Arrays.deepHashCode(fieldsAndValues));
+    add(ms ^ (sequence << 32), hash(fieldsAndValues));
   }
 
   @Override

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class BlockedClientsTest {
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
-
   private LocalServer local;
 
   @BeforeEach
@@ -32,11 +30,9 @@ class BlockedClientsTest {
   }
 
   private void awaitWaiting(int clients) throws Exception {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    while (local.onLoop(() -> local.shard().blocked().size()) != clients) {
-      assertTrue(System.nanoTime() - end < 0, "not " + clients + " clients wait");
-      Eventually.pause();
-    }
+    Eventually.holds(
+        clients + " clients wait",
+        () -> local.onLoop(() -> local.shard().blocked().size()) == clients);
   }
 
   private static String id(RespSocket client) throws Exception {

@@ -14,6 +14,7 @@ import io.engramdb.node.rdb.DatasetDigest;
 import io.engramdb.node.scripts.ElementText;
 import io.engramdb.node.scripts.StreamText;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /** A number for everything that a shard's memory holds, whatever the order. */
 final class Digest {
@@ -42,8 +43,10 @@ final class Digest {
 
   private static long value(Value value) {
     if (value instanceof StringValue string) {
-      byte[] bytes = Arrays.copyOf(string.array(), string.length());
-      return Arrays.hashCode(bytes);
+      // Unlike Arrays.hashCode, this is fast without the optimizing compiler.
+      CRC32C checksum = new CRC32C();
+      checksum.update(string.array(), 0, string.length());
+      return checksum.getValue();
     }
     if (value instanceof HashValue hash) {
       long[] sum = new long[1];

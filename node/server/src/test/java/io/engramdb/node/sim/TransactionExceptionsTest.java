@@ -56,7 +56,7 @@ class TransactionExceptionsTest {
                               .toList());
           List<String> own =
               callers.stream()
-                  .filter(name -> name.matches(".*[.](coordinator|participant)[.].*"))
+                  .filter(name -> name.contains(".coordinator.") || name.contains(".participant."))
                   .toList();
           // Timers and the checks of a session belong to no request.
           boolean inRequest =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.Allocated;
 import io.engramdb.testing.Seeds;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -93,10 +94,17 @@ class ListValueTest {
     list.shrunk(limits);
   }
 
+  /** Without the optimizing compiler, compareTo is many times faster than equals on long texts. */
+  private void assertElements(List<String> expected, List<String> actual) {
+    if (Arrays.compare(expected.toArray(String[]::new), actual.toArray(String[]::new)) != 0) {
+      assertEquals(expected, actual, "-Dseed=" + seed);
+    }
+  }
+
   private void check() {
     list.validate();
-    assertEquals(model, content(list), "-Dseed=" + seed);
-    assertEquals(model, content((ListValue) list.copy()), "-Dseed=" + seed);
+    assertElements(model, content(list));
+    assertElements(model, content((ListValue) list.copy()));
     list.copy().validate();
     assertEquals(model.size(), list.size());
     if (model.isEmpty()) {
@@ -106,12 +114,11 @@ class ListValueTest {
     int count = random.nextInt(model.size());
     Elements forwards = new Elements();
     list.visitRange(from, count, forwards);
-    assertEquals(
-        model.subList(from, Math.min(model.size(), from + count)), forwards.seen, "-Dseed=" + seed);
+    assertElements(model.subList(from, Math.min(model.size(), from + count)), forwards.seen);
     Elements backwards = new Elements();
     list.visitRangeBackwards(from, count, backwards);
     int lowest = Math.min(from + 1, Math.max(0, from - count + 1));
-    assertEquals(model.subList(lowest, from + 1).reversed(), backwards.seen, "-Dseed=" + seed);
+    assertElements(model.subList(lowest, from + 1).reversed(), backwards.seen);
     Elements ends = new Elements();
     list.visitHead(ends);
     list.visitTail(ends);

@@ -26,6 +26,19 @@ class SortedSetValueTest {
       }
       return member.compareTo(other.member);
     }
+
+    /** The generated method is several times slower without the optimizing compiler. */
+    @Override
+    public boolean equals(Object object) {
+      return object instanceof Scored other
+          && Double.compare(score, other.score) == 0
+          && member.compareTo(other.member) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * member.hashCode() + Double.hashCode(score);
+    }
   }
 
   private final long seed = Seeds.orRandom();

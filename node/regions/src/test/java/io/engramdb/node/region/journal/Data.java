@@ -8,13 +8,20 @@ import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.HashValue;
+import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.DatasetDigest;
 import io.engramdb.node.rdb.ValueDump;
+import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.shard.OperationRunner;
+import io.engramdb.snapshot.rdb.RdbDigest;
+import io.engramdb.snapshot.rdb.RdbKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -43,11 +50,25 @@ final class Data {
                   Locale.ROOT,
                   "%s %s %d %d",
                   value.type(),
-                  DatasetDigest.of(value, false),
+                  digest(value),
                   deadlines[0],
                   deadlines[1]));
         });
     return keys;
+  }
+
+  /** RdbDigest is many times faster, but it ignores the sign of zero and covers consumer groups. */
+  private static String digest(Value value) {
+    if (!(value instanceof ListValue || value instanceof SetValue || value instanceof HashValue)) {
+      return DatasetDigest.of(value, false);
+    }
+    RdbDigest digest = new RdbDigest();
+    try {
+      ValueToRdb.say(new RdbKey(0, new byte[0], RdbKey.NO_EXPIRY), value, digest);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return digest.value();
   }
 
   /** What one server holds at that time, after running the operations in their stamps' order. */
