@@ -2,7 +2,6 @@ package io.engramdb.node.commands;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
@@ -192,9 +191,9 @@ public final class ExtendedFloat {
   private static BigInteger scaled(BigDecimal magnitude, int shift, RoundingMode rounding) {
     BigDecimal product =
         shift >= 0
-            ? magnitude.multiply(powerOfTwo(shift))
-            : magnitude.divide(powerOfTwo(-shift), MathContext.UNLIMITED);
-    return product.setScale(0, rounding).toBigInteger();
+            ? magnitude.multiply(powerOfTwo(shift)).setScale(0, rounding)
+            : magnitude.divide(powerOfTwo(-shift), 0, rounding);
+    return product.toBigInteger();
   }
 
   private static BigDecimal powerOfTwo(int exponent) {
