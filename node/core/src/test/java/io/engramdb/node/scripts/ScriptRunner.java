@@ -51,7 +51,7 @@ final class ScriptRunner {
   void run() {
     for (Block block : file.blocks) {
       long start = startOf(block);
-      shard = new TestShard(mode.protocol, start, SEED);
+      shard = shard.successor(start, SEED);
       shard.keyspaces().features().set(FeatureVersion.LATEST);
       for (Step step : block.steps()) {
         switch (step) {

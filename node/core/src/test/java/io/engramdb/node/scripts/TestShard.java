@@ -35,6 +35,7 @@ import io.engramdb.node.shard.ReplayExecutor;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.sim.ManualScheduler;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,7 +58,7 @@ final class TestShard {
   /** One interpreter for all tests of this thread; scripts forget each other. */
   private static final ScriptHost SCRIPTS = new ScriptHost();
 
-  private final ValueLimits limits = new ValueLimits();
+  private final ValueLimits limits;
   private final CommandTable table;
   private final Keyspaces keyspaces = Features.installed().attach(new Keyspaces(DATABASES, null));
   private final ManualScheduler scheduler;
@@ -95,7 +96,12 @@ final class TestShard {
       ScriptHost scripts,
       CommandFamily more,
       MemoryBudget budget) {
-    table = table(limits, scripts, more);
+    this(protocol, nowMs, seed, Commands.of(scripts, more), budget);
+  }
+
+  private TestShard(int protocol, long nowMs, long seed, Commands commands, MemoryBudget budget) {
+    limits = commands.limits;
+    table = commands.table;
     scheduler = new ManualScheduler(nowMs);
     client.protocol = protocol;
     client.authenticated = true;
@@ -109,6 +115,30 @@ final class TestShard {
     shard.enter(ShardState.CATCHING_UP);
     shard.enter(ShardState.WAITING_OUT);
     shard.lead(EPOCH, null);
+  }
+
+  /**
+   * An empty shard with default limits, which takes over this one's command table: building one
+   * takes longer than most tests. This shard must not be used afterwards.
+   */
+  TestShard successor(long nowMs, long seed) {
+    ValueLimits defaults = new ValueLimits();
+    try {
+      for (Field field : ValueLimits.class.getFields()) {
+        field.set(limits, field.get(defaults));
+      }
+    } catch (IllegalAccessException e) {
+      throw new AssertionError(e);
+    }
+    return new TestShard(
+        client.protocol, nowMs, seed, new Commands(limits, table), MemoryBudget.ofHeap());
+  }
+
+  private record Commands(ValueLimits limits, CommandTable table) {
+    static Commands of(ScriptHost scripts, CommandFamily more) {
+      ValueLimits limits = new ValueLimits();
+      return new Commands(limits, TestShard.table(limits, scripts, more));
+    }
   }
 
   static CommandTable table(ValueLimits limits) {

@@ -3,9 +3,12 @@ package io.engramdb.node.scripts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
 
 /** Requests as text: words separated by spaces, in double quotes with escapes where needed. */
 final class Words {
+
+  private static final Pattern REPETITION = Pattern.compile("[a-z]\\*[0-9]+");
 
   private Words() {}
 
@@ -30,7 +33,7 @@ final class Words {
 
   /** {@code x*100} is a word of a hundred letters x. */
   private static String expand(String word) {
-    if (!word.matches("[a-z]\\*[0-9]+")) {
+    if (!REPETITION.matcher(word).matches()) {
       return word;
     }
     return word.substring(0, 1).repeat(Integer.parseInt(word.substring(2)));
@@ -42,7 +45,8 @@ final class Words {
     for (String word : words) {
       line.append(line.isEmpty() ? "" : " ");
       boolean plain = !word.isEmpty() && word.chars().allMatch(c -> c > ' ' && c <= '~');
-      boolean quoted = word.contains("\"") || word.contains("\\") || word.matches("[a-z]\\*[0-9]+");
+      boolean quoted =
+          word.contains("\"") || word.contains("\\") || REPETITION.matcher(word).matches();
       line.append(plain && !quoted ? word : Reply.quote(word));
     }
     return line.toString();

@@ -57,10 +57,17 @@ class EveryOperationTest {
 
   @Test
   void everyWriteOfTheCommandScriptsIsReproducedOrRefused() throws IOException {
+    RecordingRegion origin = new RecordingRegion(1, 0);
+    RecordingRegion peer = new RecordingRegion(2, 0);
     for (Path path : CommandScriptTest.scripts()) {
       // The tests of the interpreter are slow, and the random requests use scripts too.
       if (!CommandScriptTest.name(path).startsWith("scripting/")) {
-        ScriptFile.read(path).blocks.forEach(block -> replay(path, block));
+        for (Block block : ScriptFile.read(path).blocks) {
+          long startMs = ScriptRunner.startOf(block);
+          origin = origin.successor(startMs);
+          peer = peer.successor(startMs);
+          replay(origin, peer, path, block);
+        }
       }
     }
     Set<String> writes = new TreeSet<>();
@@ -84,10 +91,7 @@ class EveryOperationTest {
     }
   }
 
-  private void replay(Path path, Block block) {
-    long startMs = ScriptRunner.startOf(block);
-    RecordingRegion origin = new RecordingRegion(1, startMs);
-    RecordingRegion peer = new RecordingRegion(2, startMs);
+  private void replay(RecordingRegion origin, RecordingRegion peer, Path path, Block block) {
     peer.shard.limits().stringBytes = 1;
     peer.shard.limits().jsonDepth = 1;
     peer.shard.limits().bloomBytes = 1;

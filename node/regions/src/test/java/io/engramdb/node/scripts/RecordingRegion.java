@@ -37,8 +37,17 @@ final class RecordingRegion implements OperationSink {
   private int counter;
 
   RecordingRegion(int id, long nowMs) {
+    this(id, new TestShard(2, nowMs, id));
+  }
+
+  /** See {@link TestShard#successor}. */
+  RecordingRegion successor(long nowMs) {
+    return new RecordingRegion(id, shard.successor(nowMs, id));
+  }
+
+  private RecordingRegion(int id, TestShard shard) {
     this.id = id;
-    shard = new TestShard(2, nowMs, id);
+    this.shard = shard;
     shard.keyspaces().features().set(FeatureVersion.LATEST);
     recorder = new Recorder(shard.shard(), id, this);
     shard.shard().recordOperations(recorder);
