@@ -114,8 +114,9 @@ final class RatisOptions {
         properties, millis(STEP_DOWN_WAIT_MS));
     // One voter at a time, see Membership.
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, false);
-    // Longer pauses of the process: Ratis closes itself, and the node ends.
-    RaftServerConfigKeys.setCloseThreshold(properties, seconds(60));
+    // Ratis would close itself after a longer pause of the process. Terms and the lease make a
+    // pause of any length safe, and a leader still steps down after STEP_DOWN_WAIT_MS.
+    RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(36_500, TimeUnit.DAYS));
     // Ratis' reads are not linearizable and its lease has a hole: neither is used.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
