@@ -380,6 +380,8 @@ final class MemberRpc implements RaftServerRpc {
             endpoint.tls(),
             asks);
     link.certificateName(endpoint.host());
+    link.waitLongest();
+    link.quiet();
     PeerAsks.Ask ask =
         new PeerAsks.Ask(WireMessage.APPEND, new WireMessage(request), WireMessage.APPEND_REPLY);
     appends.execute(() -> asks.put(link, ask));

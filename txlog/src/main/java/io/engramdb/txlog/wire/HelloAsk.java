@@ -45,7 +45,7 @@ final class HelloAsk extends ChannelInboundHandlerAdapter {
                 if (done.isSuccess()) {
                   say(context);
                 } else {
-                  fail(context, "TLS: " + done.cause().getMessage(), true);
+                  fail(context, "TLS: " + ConnectionFailures.describe(done.cause()), true);
                 }
               });
     }
@@ -110,6 +110,6 @@ final class HelloAsk extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    fail(context, String.valueOf(cause.getMessage()), false);
+    fail(context, ConnectionFailures.describe(cause), false);
   }
 }

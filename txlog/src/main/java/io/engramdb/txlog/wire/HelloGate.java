@@ -24,6 +24,9 @@ final class HelloGate extends ChannelInboundHandlerAdapter {
   /** For TLS and hello together. */
   static final long DEADLINE_MS = 10_000;
 
+  /** The deadline counts ticks of the event loop, so it stretches while that loop is held up. */
+  private static final long TICK_MS = 250;
+
   static final int MAX_REASON_BYTES = 200;
 
   private final WireListener owner;
@@ -31,6 +34,7 @@ final class HelloGate extends ChannelInboundHandlerAdapter {
   private int filled;
   private boolean headRead;
   private boolean decided;
+  private long waitedMs;
   private @Nullable Future<?> deadline;
 
   HelloGate(WireListener owner) {
@@ -42,11 +46,15 @@ final class HelloGate extends ChannelInboundHandlerAdapter {
     deadline =
         context
             .executor()
-            .schedule(
-                () -> refuse(context, "it did not say who it is", false),
-                DEADLINE_MS,
-                TimeUnit.MILLISECONDS);
+            .scheduleWithFixedDelay(() -> tick(context), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
     context.fireChannelActive();
+  }
+
+  private void tick(ChannelHandlerContext context) {
+    waitedMs += TICK_MS;
+    if (waitedMs >= DEADLINE_MS) {
+      refuse(context, "it did not say who it is", false);
+    }
   }
 
   @Override
@@ -162,7 +170,6 @@ final class HelloGate extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     // Most often TLS: a certificate that the authority did not sign, or no TLS at all.
-    Throwable root = cause.getCause() == null ? cause : cause.getCause();
-    refuse(context, String.valueOf(root.getMessage()), false);
+    refuse(context, ConnectionFailures.describe(cause), false);
   }
 }

@@ -39,6 +39,12 @@ public final class WireLink implements FrameListener {
 
   private static final long WELCOME_MS = 5_000;
 
+  /**
+   * With TLS, each timeout doubles the wait up to this. Otherwise a slow peer could spend all its
+   * time on handshakes that are abandoned before they end.
+   */
+  private static final long LONGEST_WELCOME_MS = 20_000;
+
   /** Pause before the next attempt: doubles from the first to the last. */
   private static final long FIRST_PAUSE_MS = 10;
 
@@ -108,6 +114,7 @@ public final class WireLink implements FrameListener {
 
   private @Nullable Future<?> deadline;
   private long pauseMs = FIRST_PAUSE_MS;
+  private long welcomeMs = WELCOME_MS;
   private boolean outageSaid;
   private boolean quiet;
   private boolean wantedInPause;
@@ -141,6 +148,11 @@ public final class WireLink implements FrameListener {
   /** Keeps outages of this link out of the server log; before the link is used. */
   public void quiet() {
     quiet = true;
+  }
+
+  /** Gives the first attempt the longest wait; before the link is used. */
+  public void waitLongest() {
+    welcomeMs = LONGEST_WELCOME_MS;
   }
 
   /** Whether calls may be made. */
@@ -279,10 +291,10 @@ public final class WireLink implements FrameListener {
         loop.schedule(
             () -> {
               if (channel == attempt) {
-                failed("it did not answer within " + WELCOME_MS + " ms");
+                timedOut();
               }
             },
-            WELCOME_MS,
+            welcomeMs,
             TimeUnit.MILLISECONDS);
     connecting.addListener(
         done -> {
@@ -330,8 +342,17 @@ public final class WireLink implements FrameListener {
     }
   }
 
+  private void timedOut() {
+    long waitedMs = welcomeMs;
+    if (tls != null) {
+      welcomeMs = Math.min(LONGEST_WELCOME_MS, 2 * waitedMs);
+    }
+    failed("it did not answer within " + waitedMs + " ms");
+  }
+
   private void succeeded(WireConnection made) {
     cancelDeadline();
+    welcomeMs = WELCOME_MS;
     attempt = null;
     connection = made;
     state = State.UP;

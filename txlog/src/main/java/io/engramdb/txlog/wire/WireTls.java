@@ -124,10 +124,16 @@ public final class WireTls implements AutoCloseable {
   }
 
   SslHandler towards(ByteBufAllocator buffers, String host, int port) {
-    return contexts.client().newHandler(buffers, host, port);
+    return withoutTimeout(contexts.client().newHandler(buffers, host, port));
   }
 
   SslHandler accepting(ByteBufAllocator buffers) {
-    return contexts.server().newHandler(buffers);
+    return withoutTimeout(contexts.server().newHandler(buffers));
+  }
+
+  /** The deadlines of {@link WireLink} and {@link HelloGate} include the handshake. */
+  private static SslHandler withoutTimeout(SslHandler handler) {
+    handler.setHandshakeTimeoutMillis(0);
+    return handler;
   }
 }
