@@ -2,6 +2,7 @@ package io.engramdb.node.admin;
 
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.replication.RetryPolicy;
+import io.engramdb.snapshot.time.RunningClock;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.function.Function;
@@ -19,16 +20,19 @@ public final class AdminRetry {
   /** Runs the step, which receives the remaining time, until it succeeds or fails for good. */
   public static <T> T within(Duration timeout, Function<Duration, T> step) {
     RetryPolicy retries = new RetryPolicy(timeout);
-    long outageStart = System.nanoTime();
+    long outageStart = RunningClock.nanoTime();
     while (true) {
-      long attemptStart = System.nanoTime();
+      long attemptStart = RunningClock.nanoTime();
       try {
         return step.apply(timeout.minus(retries.elapsed()));
       } catch (AdminException e) {
-        if (e.reason() == Reason.BUSY || since(attemptStart).compareTo(MAX_OUTAGE) > 0) {
-          outageStart = System.nanoTime();
+        if (e.reason() == Reason.BUSY
+            || RunningClock.since(attemptStart).compareTo(MAX_OUTAGE) > 0) {
+          outageStart = RunningClock.nanoTime();
         }
-        if (!e.isRetryable() || since(outageStart).compareTo(MAX_OUTAGE) > 0 || !pause(retries)) {
+        if (!e.isRetryable()
+            || RunningClock.since(outageStart).compareTo(MAX_OUTAGE) > 0
+            || !pause(retries)) {
           throw e;
         }
       }
@@ -42,9 +46,5 @@ public final class AdminRetry {
     } catch (InterruptedIOException interrupted) {
       return false;
     }
-  }
-
-  private static Duration since(long nanos) {
-    return Duration.ofNanos(System.nanoTime() - nanos);
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.replication;
 
+import io.engramdb.snapshot.time.RunningClock;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Set;
@@ -30,7 +31,7 @@ public final class RetryPolicy {
   private static final long SHORT_PAUSE_MS = 200;
 
   private final @Nullable Duration limit;
-  private long sinceNanos = System.nanoTime();
+  private long sinceNanos = RunningClock.nanoTime();
   private long furthest = Long.MIN_VALUE;
   private long pauseMs = 5;
 
@@ -49,13 +50,13 @@ public final class RetryPolicy {
   public void advanced(long position) {
     if (position > furthest) {
       furthest = position;
-      sinceNanos = System.nanoTime();
+      sinceNanos = RunningClock.nanoTime();
     }
   }
 
   /** The time since the step began or last advanced. */
   public Duration elapsed() {
-    return Duration.ofNanos(System.nanoTime() - sinceNanos);
+    return RunningClock.since(sinceNanos);
   }
 
   /** Waits before the next attempt. Returns false if no time would be left. */

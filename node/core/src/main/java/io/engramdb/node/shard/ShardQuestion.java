@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.snapshot.time.RunningClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,12 +35,28 @@ public final class ShardQuestion {
           }
         });
     try {
-      return answer.get(ANSWER_MS, TimeUnit.MILLISECONDS);
+      return await(answer);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("the node ends", e);
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("the shard does not answer", e);
+    }
+  }
+
+  /** After a pause of the process, this thread may resume before the shard's does. */
+  private static <T> T await(CompletableFuture<T> answer)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    long startNanos = RunningClock.nanoTime();
+    while (true) {
+      try {
+        return answer.get(
+            ANSWER_MS - RunningClock.since(startNanos).toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        if (RunningClock.since(startNanos).toMillis() >= ANSWER_MS) {
+          throw e;
+        }
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardQuestion;
+import io.engramdb.snapshot.time.RunningClock;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -25,9 +26,9 @@ public final class BackgroundReservation {
 
   /** Waits until that much is reserved in total, or fails. */
   public void resize(long bytes) throws IOException {
-    long startNanos = System.nanoTime();
+    long startNanos = RunningClock.nanoTime();
     while (!question.ask(() -> memory.tryHold(bytes))) {
-      if (System.nanoTime() - startNanos > MAX_WAIT_NANOS) {
+      if (RunningClock.nanoTime() - startNanos > MAX_WAIT_NANOS) {
         throw new IOException("the memory budget has no room for " + bytes + " bytes");
       }
       LockSupport.parkNanos(POLL_NANOS);

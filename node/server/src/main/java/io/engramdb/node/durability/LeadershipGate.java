@@ -415,14 +415,16 @@ final class LeadershipGate {
     readyTerm = 0;
     demote(why);
     log.transferLeadership(null, settings.stepDownWithinMs());
-    scheduler.schedule(() -> haltIfStillLeading(term), settings.stepDownWithinMs());
+    new StepDownWatch(
+            scheduler,
+            () -> logLeads(term),
+            () -> onFatal.accept("gave up leadership of term " + term + " but still holds it"))
+        .start(settings.stepDownWithinMs());
   }
 
-  private void haltIfStillLeading(long term) {
+  private boolean logLeads(long term) {
     var status = log.status();
-    if (status.leading() && status.term() == term) {
-      onFatal.accept("gave up leadership of term " + term + " but still holds it");
-    }
+    return status.leading() && status.term() == term;
   }
 
   // --- watchdog

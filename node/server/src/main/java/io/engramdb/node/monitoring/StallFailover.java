@@ -2,6 +2,7 @@ package io.engramdb.node.monitoring;
 
 import io.engramdb.node.durability.DurabilitySettings;
 import io.engramdb.node.peer.SilentMembers;
+import io.engramdb.snapshot.time.RunningClock;
 import io.engramdb.txlog.api.LogStatus;
 import io.engramdb.txlog.ratis.RatisTxLog;
 import java.util.Comparator;
@@ -54,7 +55,7 @@ public final class StallFailover {
     if (!status.leading() || !resignation.isDone()) {
       return false;
     }
-    long sinceMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - resignedNanos);
+    long sinceMs = TimeUnit.NANOSECONDS.toMillis(RunningClock.nanoTime() - resignedNanos);
     if (status.term() == resignedTerm) {
       if (sinceMs > DurabilitySettings.DEFAULT_STEP_DOWN_WITHIN_MS) {
         fatal.accept(
@@ -69,7 +70,7 @@ public final class StallFailover {
       return false;
     }
     resignedTerm = status.term();
-    resignedNanos = System.nanoTime();
+    resignedNanos = RunningClock.nanoTime();
     attempts++;
     chosenInTerm.put(successor.get(), resignedTerm);
     LOG.warn("The shard thread is unresponsive: transferring leadership to {}", successor.get());

@@ -2,6 +2,7 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting;
+import io.engramdb.snapshot.time.RunningClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -50,9 +51,9 @@ public final class HostNames {
   }
 
   private static void await(String host, long limitMs) throws IOException {
-    long startNs = System.nanoTime();
+    long startNs = RunningClock.nanoTime();
     for (boolean first = true; !resolves(host); first = false) {
-      if (System.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(limitMs)) {
+      if (RunningClock.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(limitMs)) {
         throw new UnknownHostException(
             String.format(
                 Locale.ROOT,

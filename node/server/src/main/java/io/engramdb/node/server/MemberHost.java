@@ -4,6 +4,7 @@ import io.engramdb.node.base.Failures;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.HostFile;
 import io.engramdb.node.config.HostStatus;
+import io.engramdb.snapshot.time.RunningClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,9 +147,9 @@ final class MemberHost {
 
   /** Stops members in parallel and waits until they have handed over and closed their logs. */
   static void stopAll(Collection<HostedMember> members) {
-    long startNanos = System.nanoTime();
+    long startNanos = RunningClock.nanoTime();
     while (!members.stream().allMatch(HostedMember::hasEnded)
-        && System.nanoTime() - startNanos < STOP_LIMIT.toNanos()) {
+        && RunningClock.nanoTime() - startNanos < STOP_LIMIT.toNanos()) {
       members.forEach(HostedMember::requestStop);
       LockSupport.parkNanos(STOP_POLL.toNanos());
     }

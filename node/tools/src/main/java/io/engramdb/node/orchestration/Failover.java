@@ -4,6 +4,7 @@ import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.AdminRetry;
 import io.engramdb.node.admin.v1.MemberRole;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.snapshot.time.RunningClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.locks.LockSupport;
@@ -48,16 +49,16 @@ public final class Failover {
    * attempt, so it then serves for at least twice as long, and no attempt starts without its time.
    */
   private static Result transfer(ClusterAccess connection, Result result, Duration timeout) {
-    long endNanos = System.nanoTime() + timeout.toNanos();
+    long endNanos = RunningClock.nanoTime() + timeout.toNanos();
     while (true) {
-      long startNanos = System.nanoTime();
+      long startNanos = RunningClock.nanoTime();
       try {
         return attempt(connection, result, Duration.ofNanos(endNanos - startNanos));
       } catch (AdminException e) {
-        long attemptNanos = System.nanoTime() - startNanos;
+        long attemptNanos = RunningClock.nanoTime() - startNanos;
         long pauseNanos = Math.max(MIN_PAUSE.toNanos(), 2 * attemptNanos);
         if (e.reason() != Reason.OPERATION_FAILED
-            || endNanos - System.nanoTime() < pauseNanos + attemptNanos
+            || endNanos - RunningClock.nanoTime() < pauseNanos + attemptNanos
             || Thread.currentThread().isInterrupted()) {
           throw e;
         }

@@ -2,13 +2,14 @@ package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.snapshot.time.RunningClock;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Waits for a state of another process. */
+/** Waits for a state of another process. Limits do not count pauses of this one. */
 public final class Poll {
 
   private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -22,10 +23,10 @@ public final class Poll {
 
   /** Returns the first acceptable value, or the last one when the time is up. */
   public static <T> T value(Duration limit, Supplier<T> source, Predicate<T> acceptable) {
-    long start = System.nanoTime();
     T value = source.get();
-    while (!acceptable.test(value)
-        && Duration.ofNanos(System.nanoTime() - start).compareTo(limit) < 0) {
+    // Only now, so that a slow first attempt, which may load many classes, is not the only one.
+    long start = RunningClock.nanoTime();
+    while (!acceptable.test(value) && RunningClock.since(start).compareTo(limit) < 0) {
       pause(INTERVAL);
       value = source.get();
     }

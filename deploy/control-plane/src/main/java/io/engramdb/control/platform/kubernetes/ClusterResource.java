@@ -3,20 +3,19 @@ package io.engramdb.control.platform.kubernetes;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
-import io.engramdb.node.base.SteadyClock;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.api.EngramCluster;
 import io.engramdb.operator.api.Names;
 import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Inventory;
+import io.engramdb.snapshot.time.RunningClock;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,9 +75,9 @@ record ClusterResource(KubernetesApi api, Names names) {
       merge(ClusterSpecs.noFields().putNull("deletion"));
       api.delete(EngramCluster.class, names.cluster());
     }
-    Instant deadline = SteadyClock.instant().plus(STOP_LIMIT);
+    long startNanos = RunningClock.nanoTime();
     while (find().isPresent() || hasPods()) {
-      if (SteadyClock.instant().isAfter(deadline)) {
+      if (RunningClock.since(startNanos).compareTo(STOP_LIMIT) > 0) {
         throw new AdminException(
             Reason.DEADLINE_EXCEEDED, description() + " or its pods are still terminating");
       }

@@ -2,15 +2,14 @@ package io.engramdb.control.platform.kubernetes;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
-import io.engramdb.node.base.SteadyClock;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
 import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
+import io.engramdb.snapshot.time.RunningClock;
 import io.fabric8.kubernetes.api.model.Condition;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +44,7 @@ record Conditions(ClusterResource resource, Progress progress) {
   void await(String type) {
     Set<String> steps = new HashSet<>();
     String reported = "";
-    Instant lastStep = SteadyClock.instant();
+    long lastStepNanos = RunningClock.nanoTime();
     for (EngramCluster cluster = resource.get(); !holds(cluster, type); cluster = resource.get()) {
       Optional<Condition> condition = current(cluster, type);
       String reason = condition.map(Condition::getReason).orElse("");
@@ -57,9 +56,9 @@ record Conditions(ClusterResource resource, Progress progress) {
       }
       boolean working = reason.equals("Reconciling");
       if (working && steps.add(message)) {
-        lastStep = SteadyClock.instant();
-      } else if (SteadyClock.instant()
-          .isAfter(lastStep.plus(working ? STEP_LIMIT : OBSTACLE_LIMIT))) {
+        lastStepNanos = RunningClock.nanoTime();
+      } else if (RunningClock.since(lastStepNanos).compareTo(working ? STEP_LIMIT : OBSTACLE_LIMIT)
+          > 0) {
         throw new AdminException(Reason.DEADLINE_EXCEEDED, message);
       }
       Poll.pause(POLL_INTERVAL);

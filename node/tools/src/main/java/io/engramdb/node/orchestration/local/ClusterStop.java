@@ -8,6 +8,7 @@ import io.engramdb.node.orchestration.TransactionPause;
 import io.engramdb.node.orchestration.WritePause;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.time.RunningClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,11 +79,10 @@ record ClusterStop(ClusterDirectory files, ClusterFile cluster, Progress progres
     running.values().forEach(ProcessHandle::destroy);
     List<String> stopped = new ArrayList<>();
     List<String> killed = new ArrayList<>();
-    long start = System.nanoTime();
+    long start = RunningClock.nanoTime();
     running.forEach(
         (name, process) -> {
-          boolean ended =
-              MemberProcess.awaitExit(process, limit.minusNanos(System.nanoTime() - start));
+          boolean ended = MemberProcess.awaitExit(process, limit.minus(RunningClock.since(start)));
           (ended ? stopped : killed).add(name);
           progress.message(
               name + (ended ? " stopped" : " did not stop in " + limit.toSeconds() + " s, killed"));

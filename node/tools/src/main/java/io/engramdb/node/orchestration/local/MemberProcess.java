@@ -34,7 +34,7 @@ final class MemberProcess {
   private static final String MAIN_CLASS = ".EngramMain";
   private static final Duration EXEC_LIMIT = Duration.ofSeconds(5);
   private static final Duration LAUNCH_LIMIT = Duration.ofMinutes(1);
-  private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
+  private static final Duration KILL_LIMIT = Duration.ofMinutes(1);
 
   private final ClusterDirectory directory;
   private final ClusterMember member;
