@@ -1,11 +1,13 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.hosts.Installer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,15 +32,17 @@ final class InstallCommand implements Runnable {
   @Option(
       names = "--wait-seconds",
       paramLabel = "N",
-      description = "how long to wait for the members (default: 300)")
-  int waitSeconds = 300;
+      description =
+          "how long to wait for the members (default: until they have made no progress for 300 s)")
+  @Nullable Integer waitSeconds;
 
   @Override
   public void run() {
-    if (waitSeconds < 1) {
+    if (waitSeconds != null && waitSeconds < 1) {
       throw new ParameterException(output.spec.commandLine(), "--wait-seconds must be at least 1");
     }
-    Map<String, String> states = new Installer(bundle, output).run(Duration.ofSeconds(waitSeconds));
+    WaitLimit limit = WaitLimit.ofFlag(waitSeconds, Duration.ofMinutes(5));
+    Map<String, String> states = new Installer(bundle, output).run(limit);
     output.result(
         states,
         states.entrySet().stream()

@@ -2,11 +2,13 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.orchestration.ClusterStatus;
 import io.engramdb.node.orchestration.Step;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -27,14 +29,15 @@ final class ReconcileOptions {
   @Option(
       names = "--wait-seconds",
       paramLabel = "N",
-      description = "how long one step may take (default: 3600)")
-  int waitSeconds = 3600;
+      description =
+          "how long one step may take (default: until it has made no progress for 3600 s)")
+  @Nullable Integer waitSeconds;
 
-  Duration stepLimit(OutputOptions output) {
-    if (waitSeconds < 1) {
+  WaitLimit stepLimit(OutputOptions output) {
+    if (waitSeconds != null && waitSeconds < 1) {
       throw new ParameterException(output.spec.commandLine(), "--wait-seconds must be at least 1");
     }
-    return Duration.ofSeconds(waitSeconds);
+    return WaitLimit.ofFlag(waitSeconds, Duration.ofHours(1));
   }
 
   int print(LocalCluster cluster, List<Step> steps, OutputOptions output) {

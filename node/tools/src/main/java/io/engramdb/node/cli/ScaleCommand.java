@@ -5,7 +5,6 @@ import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.SettingsBuilder;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,14 +49,14 @@ final class ScaleCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Duration limit = options.stepLimit(output);
+    WaitLimit limit = options.stepLimit(output);
     LocalCluster cluster = directory.cluster(output);
     ClusterSettings desired = apply(cluster.settings().toBuilder());
     if (options.dryRun) {
       return options.print(cluster, cluster.plan(desired), output);
     }
     cluster.update(desired);
-    return options.print(cluster, cluster.reconcile(WaitLimit.fixed(limit)), output);
+    return options.print(cluster, cluster.reconcile(limit), output);
   }
 
   private ClusterSettings apply(SettingsBuilder builder) {

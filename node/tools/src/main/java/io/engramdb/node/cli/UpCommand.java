@@ -33,7 +33,7 @@ import picocli.CommandLine.ParameterException;
     mixinStandardHelpOptions = true)
 final class UpCommand implements Callable<Integer> {
   private static final Duration SUPERVISION_INTERVAL = Duration.ofMillis(500);
-  private static final WaitLimit DEFAULT_WAIT = WaitLimit.afterLoading(Duration.ofSeconds(60));
+  private static final Duration DEFAULT_WAIT = Duration.ofSeconds(60);
 
   @Mixin DirectoryOption directory;
   @Mixin UpOptions options;
@@ -43,8 +43,8 @@ final class UpCommand implements Callable<Integer> {
       names = "--wait-seconds",
       paramLabel = "N",
       description =
-          "how long to wait until the cluster takes writes (default: 60, and longer while members"
-              + " load their data)")
+          "how long to wait until the cluster takes writes (default: until the members have made"
+              + " no progress for 60 s)")
   @Nullable Integer waitSeconds;
 
   @Option(
@@ -84,8 +84,7 @@ final class UpCommand implements Callable<Integer> {
       return dryRun();
     }
     seed = skipModules ? seed.skippingModules() : seed;
-    WaitLimit limit =
-        waitSeconds == null ? DEFAULT_WAIT : WaitLimit.fixed(Duration.ofSeconds(waitSeconds));
+    WaitLimit limit = WaitLimit.ofFlag(waitSeconds, DEFAULT_WAIT);
     List<Supervisor> supervisors =
         options.regions != null || directory.regions().exists()
             ? new RegionsStart(directory.regions(), options, output, limit, supervise).run(seed)

@@ -2,7 +2,6 @@ package io.engramdb.node.cli;
 
 import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.LocalCluster;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,11 +22,9 @@ final class UpgradeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Duration limit = options.stepLimit(output);
+    WaitLimit limit = options.stepLimit(output);
     LocalCluster cluster = directory.cluster(output);
     return options.print(
-        cluster,
-        options.dryRun ? cluster.planUpgrade() : cluster.upgrade(WaitLimit.fixed(limit)),
-        output);
+        cluster, options.dryRun ? cluster.planUpgrade() : cluster.upgrade(limit), output);
   }
 }

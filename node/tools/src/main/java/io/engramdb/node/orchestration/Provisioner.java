@@ -1,6 +1,7 @@
 package io.engramdb.node.orchestration;
 
 import io.engramdb.node.orchestration.Placement.Position;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,11 @@ public interface Provisioner {
 
   /** Stops a node gracefully and starts it with the current build and settings. */
   void restart(String node);
+
+  /** Returns the CPU time that a member's process has used, or zero if it is unknown. */
+  default Duration cpuTime(long pid) {
+    return Duration.ZERO;
+  }
 
   /** Explains why a member has stopped. */
   String failure(String member);

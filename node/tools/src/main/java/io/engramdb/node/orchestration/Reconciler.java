@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reconciler {
 
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long USUAL_START_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -75,9 +76,10 @@ public final class Reconciler {
   /** Runs rounds until the goal is reached, and returns the completed steps. */
   public List<Step> run(Goal goal, WaitLimit limit) {
     Duration stepLimit = limit.duration();
-    LoadTracker loads = new LoadTracker();
+    ProgressTracker members = new ProgressTracker(provisioner::cpuTime);
     List<Step> steps = new ArrayList<>();
-    long advancedNanos = nanoTime.getAsLong();
+    long stepNanos = nanoTime.getAsLong();
+    long advancedNanos = stepNanos;
     while (true) {
       List<Provisioner.Shard> inventory = provisioner.inventory();
       ObservedCluster observed = access.observe();
@@ -92,16 +94,30 @@ public final class Reconciler {
       if (hold != null && hold.needsOperator()) {
         throw new AdminException(Reason.UNAVAILABLE, "cannot " + obstacle);
       }
-      boolean loading = limit.followsLoading() && loads.hasAdvanced(observed);
-      if (loading || (step != null && !(step instanceof Step.StartMembers))) {
-        advancedNanos = nanoTime.getAsLong();
+      long nowNanos = nanoTime.getAsLong();
+      if (step != null && !(step instanceof Step.StartMembers)) {
+        members = new ProgressTracker(provisioner::cpuTime);
+        stepNanos = nowNanos;
+        advancedNanos = nowNanos;
+      } else if (limit.followsProgress() && members.hasAdvanced(observed)) {
+        advancedNanos = nowNanos;
       } else if (step == null
-          && Duration.ofNanos(nanoTime.getAsLong() - advancedNanos).compareTo(stepLimit) > 0) {
+          && Duration.ofNanos(nowNanos - advancedNanos).compareTo(stepLimit) > 0) {
         throw new AdminException(
-            Reason.DEADLINE_EXCEEDED, "after " + stepLimit.toSeconds() + " s: " + obstacle);
+            Reason.DEADLINE_EXCEEDED,
+            "after %s s%s: %s"
+                .formatted(
+                    stepLimit.toSeconds(),
+                    limit.followsProgress() ? " without progress" : "",
+                    obstacle));
       }
-      Poll.pause(step == null ? PAUSE : Duration.ZERO);
+      Poll.pause(step == null ? pauseAfter(nowNanos - stepNanos) : Duration.ZERO);
     }
+  }
+
+  /** Each round costs every member a connection, so a long wait polls less often. */
+  private static Duration pauseAfter(long waitedNanos) {
+    return Duration.ofNanos(Math.clamp(waitedNanos / 100, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS));
   }
 
   /** Executes at most one step. */

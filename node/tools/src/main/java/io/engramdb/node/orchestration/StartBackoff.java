@@ -27,7 +27,10 @@ final class StartBackoff {
 
   void started(String member) {
     long now = nanoTime.getAsLong();
-    starts.values().removeIf(start -> now - start.atNanos > 2 * MAX_DELAY_NANOS);
+    // A start that failed counts however long it took.
+    starts
+        .values()
+        .removeIf(start -> start.unconfirmed == 0 && now - start.atNanos > 2 * MAX_DELAY_NANOS);
     starts.merge(
         member,
         new Start(now, FIRST_DELAY_NANOS, 1),

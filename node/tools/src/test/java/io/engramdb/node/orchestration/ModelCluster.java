@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,8 @@ final class ModelCluster implements Provisioner, ClusterAccess {
 
   /** Runs after each change, before the reconciler learns of it. */
   Runnable afterChange = () -> {};
+
+  Supplier<Duration> cpuTime = () -> Duration.ZERO;
 
   int failingTransfers;
   int awaitedReaders;
@@ -315,6 +318,11 @@ final class ModelCluster implements Provisioner, ClusterAccess {
     nodes.get(name).conditions.add(Condition.STOPPED);
     afterChange.run();
     start(List.of(name));
+  }
+
+  @Override
+  public Duration cpuTime(long pid) {
+    return cpuTime.get();
   }
 
   @Override

@@ -103,6 +103,22 @@ class ReconcilerTest {
         lines);
   }
 
+  @Test
+  void failedStartsCountHoweverLongEachTakes() {
+    ModelCluster model = new ModelCluster(layout("1 2 100"));
+    ModelCluster.Node node = List.copyOf(model.nodes.values()).getLast();
+    Reconciler reconciler = new Reconciler(model, model, _ -> {}, 4, () -> nanos);
+    for (int start = 0; start < 4; start++, nanos += Duration.ofMinutes(3).toNanos()) {
+      node.conditions.add(Condition.STOPPED);
+      reconciler.advance(Goal.START);
+      assertTrue(node.runs());
+    }
+    node.conditions.add(Condition.STOPPED);
+    assertEquals(
+        node.name + " did not start: killed",
+        assertThrows(AdminException.class, () -> reconciler.advance(Goal.START)).getMessage());
+  }
+
   /** Returns whether the reconciler made that many changes. */
   private boolean crashAfter(int changes, ModelCluster model, String to) {
     AtomicInteger left = new AtomicInteger(changes);

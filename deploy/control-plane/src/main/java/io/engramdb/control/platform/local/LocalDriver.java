@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Adapts the reconciler of a local cluster. */
 final class LocalDriver implements ClusterDriver {
   /** The controller repeats a step that takes longer. */
-  private static final WaitLimit STEP_LIMIT = WaitLimit.afterLoading(Duration.ofMinutes(5));
+  private static final WaitLimit STEP_LIMIT = WaitLimit.withoutProgress(Duration.ofMinutes(5));
 
   private static final Duration SNAPSHOT_LIMIT = Duration.ofHours(6);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(60);
@@ -74,7 +74,7 @@ final class LocalDriver implements ClusterDriver {
   @Override
   public void start() {
     announce("start the nodes and wait until they serve");
-    local.start(STEP_LIMIT);
+    local.startWithRetries(STEP_LIMIT);
   }
 
   /** Reports work for which the reconciler has no steps. */

@@ -10,12 +10,12 @@ import io.engramdb.node.base.TextLines;
 import io.engramdb.node.config.BundleFiles;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public final class Installer {
   }
 
   /** Restarts the service and returns the state of each member; see {@link Readiness}. */
-  public Map<String, String> run(Duration wait) {
+  public Map<String, String> run(WaitLimit wait) {
     try {
       checkMachine();
       InstallCheck.run(bundle, INSTALLED, DATA);
@@ -57,7 +57,7 @@ public final class Installer {
       try (DirectoryLock _ = DirectoryLock.forCommand(SETTINGS)) {
         install();
       }
-      return Readiness.await(INSTALLED.load(DATA), Installer::isActive, wait);
+      return Readiness.await(INSTALLED.load(DATA), Installer::isActive, wait, progress);
     } catch (ConfigException e) {
       throw new AdminException(Reason.INVALID_ARGUMENT, "cannot install", e);
     } catch (IOException e) {

@@ -5,6 +5,9 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.Poll;
+import io.engramdb.node.orchestration.Progress;
+import io.engramdb.node.orchestration.WaitLimit;
+import io.engramdb.snapshot.time.RunningClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -12,11 +15,15 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Waits until the next host may be installed: each member serves, or has an empty disk and waits
@@ -25,22 +32,53 @@ import java.util.function.BooleanSupplier;
 final class Readiness {
   private static final int TIMEOUT_MS = 2000;
   private static final int MAX_BODY_BYTES = 4096;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   private Readiness() {}
 
   /** Returns the state of each member, by name. */
   static Map<String, String> await(
-      List<Configuration> members, BooleanSupplier running, Duration limit) {
-    Map<String, String> states =
-        Poll.value(
-            limit, () -> probeAll(members), each -> areSettled(each) || !running.getAsBoolean());
-    if (!areSettled(states)) {
-      String problem = running.getAsBoolean() ? "is not ready yet: " + states : "has stopped";
-      throw new AdminException(
-          Reason.UNAVAILABLE,
-          "the service is installed but " + problem + "; see journalctl -u engram");
+      List<Configuration> members, BooleanSupplier running, WaitLimit limit, Progress progress) {
+    return await(() -> probeAll(members), running, limit, progress, RunningClock::nanoTime);
+  }
+
+  static Map<String, String> await(
+      Supplier<Map<String, String>> probe,
+      BooleanSupplier running,
+      WaitLimit limit,
+      Progress progress,
+      LongSupplier nanoTime) {
+    Set<Map<String, String>> seen = new HashSet<>();
+    long advancedNanos = nanoTime.getAsLong();
+    long reportedNanos = advancedNanos;
+    while (true) {
+      Map<String, String> states = probe.get();
+      if (areSettled(states)) {
+        return states;
+      }
+      long nowNanos = nanoTime.getAsLong();
+      if (limit.followsProgress() && seen.add(states)) {
+        advancedNanos = nowNanos;
+      }
+      if (!running.getAsBoolean()) {
+        throw failure("has stopped");
+      }
+      if (nowNanos - advancedNanos >= limit.duration().toNanos()) {
+        throw failure("is not ready yet: " + states);
+      }
+      if (nowNanos - reportedNanos >= REPORT_INTERVAL.toNanos()) {
+        reportedNanos = nowNanos;
+        progress.message("waiting ... " + states);
+      }
+      Poll.pause(POLL_INTERVAL);
     }
-    return states;
+  }
+
+  private static AdminException failure(String problem) {
+    return new AdminException(
+        Reason.UNAVAILABLE,
+        "the service is installed but " + problem + "; see journalctl -u engram");
   }
 
   private static boolean areSettled(Map<String, String> states) {
@@ -75,12 +113,18 @@ final class Readiness {
                 ? ""
                 : new String(body.readNBytes(MAX_BODY_BYTES), StandardCharsets.UTF_8).strip();
         // Another program on this port may answer 200 too.
-        return ok && Set.of("leading", "following").contains(state)
-            ? "ready"
-            : state.lines().findFirst().orElse("");
+        return ok && Set.of("leading", "following").contains(state) ? "ready" : summary(state);
       }
     } catch (IOException e) {
       return "no answer at " + address;
     }
+  }
+
+  /** Keeps the progress of a load, but not the time left, which changes even if it is stuck. */
+  static String summary(String page) {
+    return page.lines()
+        .limit(2)
+        .collect(Collectors.joining(" "))
+        .replaceFirst(", \\d+ s left$", "");
   }
 }

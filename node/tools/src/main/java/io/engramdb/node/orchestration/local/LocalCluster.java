@@ -30,6 +30,7 @@ import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.snapshot.objects.DurableDirectories;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.time.RunningClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalCluster {
 
-  /** How often a member may fail to come up before a scaling or an upgrade fails. */
+  /** How often a member may fail to come up before an operation that repeats starts fails. */
   private static final int MAX_STARTS = 4;
 
   /** The members that were started, and the state afterwards. */
@@ -171,14 +172,21 @@ public final class LocalCluster {
     Ports.requireFreeSharedPort(cluster.settings());
   }
 
-  /** Starts the stopped members and waits until the cluster serves. */
+  /** Starts the stopped members and waits until the cluster serves. Fails if a voter exits. */
   public Started start(WaitLimit limit) {
     try (DirectoryLock _ = lockToStart()) {
-      return startMembers(limit);
+      return startMembers(limit, 1);
     }
   }
 
-  private Started startMembers(WaitLimit limit) {
+  /** Like {@link #start}, but restarts members that exit, for a caller that nobody watches. */
+  public Started startWithRetries(WaitLimit limit) {
+    try (DirectoryLock _ = lockToStart()) {
+      return startMembers(limit, MAX_STARTS);
+    }
+  }
+
+  private Started startMembers(WaitLimit limit, int maxStarts) {
     files.setStopped(false);
     ClusterFile cluster = files.read();
     List<ClusterMember> stopped = new Processes(files, cluster, progress).stopped();
@@ -189,7 +197,7 @@ public final class LocalCluster {
       Ports.requireFreeSharedPort(cluster.settings());
     }
     List<String> names =
-        new Reconciler(provisioner, access, progress::message, 1, System::nanoTime)
+        new Reconciler(provisioner, access, progress::message, maxStarts, RunningClock::nanoTime)
             .run(Goal.START, limit).stream()
                 .flatMap(
                     step ->
@@ -317,7 +325,7 @@ public final class LocalCluster {
     Optional.ofNullable(operation())
         .ifPresent(text -> OperationNotice.publish(access, text, progress));
     Reconciler reconciler =
-        new Reconciler(provisioner, access, progress, MAX_STARTS, System::nanoTime);
+        new Reconciler(provisioner, access, progress, MAX_STARTS, RunningClock::nanoTime);
     List<Step> steps = new ArrayList<>();
     if (!Poll.until(
         stepLimit.duration(),
@@ -377,7 +385,7 @@ public final class LocalCluster {
   public String replace(String member, boolean force, Duration limit) {
     try (DirectoryLock _ = lockToStart()) {
       String successor = new ManualReplacement(files, files.read(), progress).begin(member, force);
-      startMembers(WaitLimit.fixed(limit));
+      startMembers(WaitLimit.fixed(limit), 1);
       return successor;
     }
   }

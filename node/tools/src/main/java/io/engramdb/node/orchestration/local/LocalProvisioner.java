@@ -137,6 +137,13 @@ record LocalProvisioner(ClusterDirectory files, Progress progress) implements Pr
   }
 
   @Override
+  public Duration cpuTime(long pid) {
+    return ProcessHandle.of(pid)
+        .flatMap(process -> process.info().totalCpuDuration())
+        .orElse(Duration.ZERO);
+  }
+
+  @Override
   public String failure(String name) {
     ClusterFile cluster = files.read();
     ClusterMember member = cluster.requireMember(name);
