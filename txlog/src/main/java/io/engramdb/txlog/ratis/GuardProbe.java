@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -64,11 +65,12 @@ final class GuardProbe {
         }
         if (attempt == MAX_ATTEMPTS) {
           throw new IOException(
-              "this member could not reach its own log port %s in %s attempts: %s. Check the firewall and the load of the machine"
-                  .formatted(port, attempt, obstacle));
+              "this member could not reach its own log port %s in %s attempts: %s"
+                      .formatted(port, attempt, obstacle)
+                  + ". Check the firewall and the load of the machine");
         }
         LOG.warn("Waiting for this member to reach its own log port {}: {}", port, obstacle);
-        Thread.sleep(retryPause);
+        LockSupport.parkNanos(retryPause.toNanos());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
