@@ -1,9 +1,12 @@
 #!/usr/bin/env python3
-"""Lints the files that exempt.txt does not cover. Without a FILE, it takes all of them.
+"""Lints the files that exempt.txt does not cover. The format check covers those too.
 
-usage: check.py scripts [FILE...]          ShellCheck, ruff, mypy, RuboCop, ESLint, tsc and Prettier
+usage: check.py scripts [FILES]            ShellCheck, ruff, mypy, RuboCop, ESLint, tsc and Prettier
        check.py java MODULE [CLASS_PATH]   Error Prone and NullAway, on a compiled module
-       check.py built [FILE...]            the same on the modules that ./engram test has built
+       check.py built [FILES]              the same on the modules that ./engram test has built
+       check.py format [FILES]             google-java-format
+
+FILES is a list of files, or --since-release (see changes.py). The default is all files.
 """
 
 from __future__ import annotations
@@ -13,11 +16,17 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections import defaultdict
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import changes
 import passed
-from sources import EXEMPTIONS, ROOT, language, select
+from sources import EXEMPTIONS, ROOT, all_files, language, select
+
+# Takes a linter's name and the files that it could check, and returns those that it must check.
+Scope = Callable[[str, list[Path]], list[Path]]
 
 JAVAC_PACKAGES = {
     "exports": ["api", "file", "main", "model", "parser", "processing", "tree", "util"],
@@ -86,33 +95,42 @@ def run(command: list[str], files: list[Path]) -> list[str]:
     return [f"{name} reported the problems above"] if failed else []
 
 
-def check_scripts(named: list[Path]) -> list[str]:
+def check_scripts(named: list[Path], scope: Scope) -> list[str]:
     files, stale = select(named)
-    languages = {path: language(path) for path in files}
-    errors = [f"{path} no longer exists: remove its line from {EXEMPTIONS}" for path in stale]
+    of_language: dict[str | None, list[Path]] = defaultdict(list)
     for path in files:
-        if languages[path] == "java" and module_of(path) == Path():
+        of_language[language(path)].append(path)
+    errors = [f"{path} no longer exists: remove its line from {EXEMPTIONS}" for path in stale]
+    for path in of_language["java"]:
+        if module_of(path) == Path():
             errors.append(f"{path}: no linter is configured for Java outside a Maven module")
-    shell = [path for path in files if languages[path] == "shell"]
-    python = [path for path in files if languages[path] == "python"]
-    errors += run(["shellcheck", "--external-sources"], shell) + run(RUFF, python)
-    errors += run(RUBOCOP, [path for path in files if languages[path] == "ruby"])
+    errors += run(["shellcheck", "--external-sources"], scope("shellcheck", of_language["shell"]))
+    errors += run(RUFF, scope("ruff", of_language["python"]))
+    errors += run(RUBOCOP, scope("rubocop", of_language["ruby"]))
+    python = scope("mypy", of_language["python"])
     # One run of mypy accepts each module name only once.
     for directory in sorted({path.parent for path in python}):
         errors += run(MYPY, [path for path in python if path.parent == directory])
-    return errors + check_javascript([path for path in files if languages[path] == "javascript"])
+    console = [path for path in files if path.is_relative_to(CONSOLE)]
+    return errors + check_javascript(of_language["javascript"], console, scope)
 
 
-def check_javascript(files: list[Path]) -> list[str]:
+def check_javascript(scripts: list[Path], console: list[Path], scope: Scope) -> list[str]:
     """Uses the console's packages. ESLint fails for a file that its configuration omits."""
-    if not files:
+    linted = scope("eslint", scripts)
+    typed = scope("tsc", [path for path in scripts if path in console])
+    formatted = scope("prettier", console)
+    if not (linted or typed or formatted):
         return []
     if subprocess.call([CONSOLE / "build", "install"]) != 0:
         return ["ESLint could not be installed"]
-    errors = run(ESLINT, files)
-    if any(path.is_relative_to(CONSOLE) for path in files):
-        errors += run(TSC, [CONSOLE]) + run(PRETTIER, [CONSOLE])
-    return errors
+    errors = run(ESLINT, linted) + run(TSC, [CONSOLE] if typed else [])
+    return errors + run([*PRETTIER, "--ignore-unknown"], formatted)
+
+
+def check_format(named: list[Path], scope: Scope) -> list[str]:
+    files = [path for path in named or sorted(all_files()) if path.suffix == ".java"]
+    return run([".mvn/format", "check"], scope("format", files))
 
 
 def linter_class_path() -> str:
@@ -134,13 +152,13 @@ def java_files(named: list[Path]) -> list[Path]:
     return [path for path in select(named)[0] if path.suffix == ".java"]
 
 
-def check_built(named: list[Path]) -> list[str]:
+def check_built(named: list[Path], scope: Scope) -> list[str]:
     """Checks all modules together, because each start of Error Prone takes seconds."""
-    files = [path for path in java_files(named) if path.is_relative_to(module_of(path) / "src")]
-    # Named files are only a part of their modules, so their result is not remembered.
-    whole = set() if named else set(map(module_of, files))
-    fingerprints = {module: passed.fingerprint(module) for module in whole}
-    unchanged = {module for module in whole if passed.has_passed(module, fingerprints[module])}
+    files = scope("javac", java_files(named))
+    files = [path for path in files if path.is_relative_to(module_of(path) / "src")]
+    modules = set(map(module_of, files))
+    fingerprints = {module: passed.fingerprint(module, files) for module in modules}
+    unchanged = {module for module in modules if passed.has_passed(module, fingerprints[module])}
     files = [path for path in files if module_of(path) not in unchanged]
     targets = sorted({module_of(path) / "target" for path in files})
     entries = [str(target / name) for target in targets for name in ("test-classes", "classes")]
@@ -198,11 +216,13 @@ def module_of(path: Path) -> Path:
 
 def main(arguments: list[str]) -> int:
     os.chdir(ROOT)
+    checks = {"scripts": check_scripts, "built": check_built, "format": check_format}
+    check = checks.get(arguments[0]) if arguments else None
     named = [Path(name) for name in arguments[1:]]
-    if arguments[:1] == ["scripts"]:
-        errors = check_scripts(named)
-    elif arguments[:1] == ["built"]:
-        errors = check_built(named)
+    if check and arguments[1:] == ["--since-release"]:
+        errors = check([], changes.since_release)
+    elif check:
+        errors = check(named, lambda _, files: files)
     elif len(arguments) in (2, 3) and arguments[0] == "java":
         module = named[0].resolve().relative_to(ROOT)
         files = [path for path in java_files([]) if module_of(path) == module]

@@ -38,13 +38,14 @@ def _compiled(entry: Path) -> str:
         return str(sorted(each.CRC for each in jar.infolist() if each.filename.endswith(".class")))
 
 
-def fingerprint(module: Path) -> str:
+def fingerprint(module: Path, linted: list[Path]) -> str:
     """Covers the linters, the module's sources, and all classes that they are checked against."""
     target = module / "target"
     libraries = map(Path, filter(None, (target / "test.classpath").read_text().split(os.pathsep)))
     entries = [target / "classes", target / "test-classes", *libraries]
     inputs = [_compiled(entry) for entry in entries if entry.exists()]
     inputs += map(_digest, [Path(".mvn/lint"), Path("pom.xml"), module / "src"])
+    inputs += [str(path) for path in linted if path.is_relative_to(module / "src")]
     return hashlib.sha256(os.fsencode("".join(inputs))).hexdigest()
 
 

@@ -47,10 +47,13 @@ def all_files() -> set[Path]:
     return {path.relative_to(ROOT) for path in paths if path.is_file()}
 
 
+def exemptions(text: str) -> set[Path]:
+    return {Path(line.split(" -> ")[-1]) for line in text.splitlines() if line and line[0] != "#"}
+
+
 def select(named: list[Path]) -> tuple[list[Path], list[Path]]:
     """Returns the named files, or else all, that are not exempt, and the stale exemptions."""
-    lines = (ROOT / EXEMPTIONS).read_text().splitlines()
-    listed = {Path(line.split(" -> ")[-1]) for line in lines if line and line[0] != "#"}
+    listed = exemptions((ROOT / EXEMPTIONS).read_text())
     files = all_files()
     checked = files - listed
     stale = []

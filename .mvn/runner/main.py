@@ -1,4 +1,4 @@
-"""Implements `./engram test`: builds with Maven, then runs linters and tests side by side.
+"""Implements `./engram test`: runs the Maven build, the linters and the tests side by side.
 
 Maven would test one module after another and stop at the first failure. Here, no test waits for
 the tests of another module. .mvn/test prints the help and installs the tools.
@@ -17,10 +17,10 @@ from typing import NoReturn
 import phases
 import processes
 import selection
-from modules import LOGS, ROOT, all_modules
+from modules import LOGS, ROOT, Module, all_modules
 from report import Report
-from selection import CLUSTER, LONG_PARTS, REST, SMOKE, UNIT, Selection, UsageError
-from suites import Job, Suite, run_jobs, run_suites
+from selection import CLUSTER, LONG_PARTS, REST, SMOKE, UNIT, Selection, Tier, UsageError
+from suites import Job, Suite, run_during_build, run_suites
 
 USAGE_ERROR = 64
 INTERRUPTED = 130
@@ -41,6 +41,7 @@ def parse() -> argparse.Namespace:
     mode.add_argument("--changed", nargs="?", const="")
     mode.add_argument("--long", choices=LONG_PARTS)
     mode.add_argument("--lint", action="store_true")
+    mode.add_argument("--ci", action="store_true")
     for flag, tier in {"--unit": UNIT, "--cluster": CLUSTER, "--rest": REST}.items():
         mode.add_argument(flag, dest="tier", action="store_const", const=tier)
     parser.add_argument("--list", action="store_true")
@@ -50,8 +51,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--print-long-parts", action="store_true")
     parser.set_defaults(cpus=min(cpus or 1, MAX_DEFAULT_JOBS))
     options = parser.parse_intermixed_args()
-    if options.names and (options.lint or options.changed is not None):
-        raise UsageError("--changed and --lint take no names")
+    if options.names and (options.lint or options.ci or options.changed is not None):
+        raise UsageError("--changed, --ci and --lint take no names")
     if options.jobs is not None and options.jobs < 1:
         raise UsageError("--jobs must be at least 1")
     return options
@@ -65,39 +66,41 @@ def select(options: argparse.Namespace) -> Selection:
     if options.names:
         long = [] if all(map(os.path.isdir, options.names)) else [LONG_PARTS["all"]]
         return selection.by_names(options.names, [UNIT, CLUSTER, *long])
-    tiers = [] if options.lint else [UNIT, SMOKE]
-    return Selection(tiers, {module: ["*"] for module in all_modules()}, lint=None)
+    everything = {module: ["*"] for module in all_modules()}
+    if options.lint or options.ci:
+        return Selection([UNIT, CLUSTER] if options.ci else [], everything, lint=[])
+    return Selection([UNIT, SMOKE], everything, lint=["--since-release"])
 
 
 def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> list[Suite]:
     threads = options.jobs or options.cpus
-    files = [str(file) for file in chosen.lint or []]
-    lints = chosen.lint != [] and not options.list
+    build = phases.Build(list(chosen.tests), [f"-T{threads}", *options.properties], report)
 
-    def check(name: str, *command: str) -> list[Job]:
-        return [partial(phases.run, f"lint: {name}", [*command, *files], report)] if lints else []
+    def lint(name: str, check: str) -> None:
+        if chosen.lint is not None and not options.list and (check == "scripts" or build.wait()):
+            phases.run(f"lint: {name}", [".mvn/lint/check.py", check, *chosen.lint], report)
 
-    # The largest first, so that the run does not end with one long job.
-    modules = sorted(chosen.tests, key=lambda module: -len(module.test_sources()))
-    built = []
+    def suite_of(module: Module, tier: Tier) -> Suite:
+        # The launcher would start a second build beside an unfinished one.
+        is_built = partial(build.wait, None if module.uses_launcher else module)
+        patterns = chosen.tests[module]
+        return Suite(module, tier, patterns, options.properties, report, options.list, is_built)
 
-    def build() -> None:
-        built.append(not modules or phases.build(modules, options.properties, report))
-
-    run_jobs([build, *check("scripts", ".mvn/lint/check.py", "scripts")], threads, report)
-    if built != [True]:
-        return []
     suites = [
-        Suite(module, tier, chosen.tests[module], options.properties, report, options.list)
+        suite_of(module, tier)
         for tier in chosen.tiers
-        for module in modules
+        for module in chosen.tests
         if selection.may_have_tests(module, tier)
     ]
-    linters = check("Java", ".mvn/lint/check.py", "built") + check("format", ".mvn/format", "check")
+    early = partial(run_during_build, build, [suite for suite in suites if suite.tier == UNIT])
+    first: list[Job] = [build.run, partial(lint, "scripts", "scripts"), *[early] * (threads - 1)]
+    first += [partial(lint, "Java", "built"), partial(lint, "format", "format")]
+    # The largest first, so that the run does not end with one long job.
+    suites.sort(key=lambda each: (chosen.tiers.index(each.tier), -len(each.module.test_sources())))
     short = [suite for suite in suites if suite.tier.name != "long"]
     # Clusters of processes run beside the linters, which have no time limits.
     short.sort(key=lambda suite: not suite.starts_processes)
-    run_suites(linters, short, threads, report)
+    run_suites(first, short, threads, report)
     # Long tests fill heaps, disks and all CPUs, and some use fixed names of the machine.
     long = [suite for suite in suites if suite.tier.name == "long"]
     run_suites([], long, options.jobs or 1, report)

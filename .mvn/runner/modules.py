@@ -18,6 +18,10 @@ def pom(directory: Path) -> ElementTree.Element:
     return ElementTree.parse(ROOT / directory / "pom.xml").getroot()
 
 
+def artifact(directory: Path) -> str:
+    return pom(directory).findtext("artifactId", "", NAMESPACE)
+
+
 @dataclass(frozen=True)
 class Module:
     """A module with sources. Its path is relative to the root."""

@@ -5,50 +5,89 @@ from __future__ import annotations
 import os
 import re
 import subprocess
+import threading
 import time
 from functools import cache
 from pathlib import Path
 
 import processes
-from modules import LOGS, Module
+from modules import LOGS, ROOT, Module, artifact
 from report import Report
 
-MAVEN_GOAL = re.compile(r"\[INFO\] --- \S+:\S+ \((?:default-)?(\S+)\) @ (\S+) ---")
+MAVEN_GOAL = re.compile(r"\[INFO\] --- .* @ (\S+) ---")
+# Maven writes this file after the module's classes, and after it has finished the modules below.
+CLASS_PATH = re.compile(r"\[INFO\] .* classpath file '(.*)/target/test\.classpath'")
 # The modules that the launcher builds unless their stamp is newer than their sources.
 LAUNCHED = [Path("node"), Path("deploy/control-plane"), Path("deploy/distribution")]
 
+_training = threading.Lock()
 
-def build(modules: list[Module], options: list[str], report: Report) -> bool:
-    """Packages the modules and those below them, with their test classes."""
-    projects = ",".join(str(module.path) for module in modules)
-    command = ["mvn", "-B", "-Pclass-paths", "-DskipTests", *options, "-pl", projects, "-am"]
-    started_at = time.time()
-    phase, began = "build: start Maven", time.monotonic()
-    child = processes.start([*command, "package"], stdout=subprocess.PIPE)
-    lines, built = [], set()
-    for line in child.stdout or []:
-        lines.append(line)
-        if goal := MAVEN_GOAL.search(line):
-            report.timed(phase, began, "ok" if phase.endswith(" compile") else None)
-            phase, began = f"build: {goal[2]} {goal[1]}", time.monotonic()
-            built.add(goal[2])
-    (LOGS / "build.log").write_text("".join(lines))
-    if processes.wait(child) != 0:
-        first_error = next((i for i, line in enumerate(lines) if "[ERROR]" in line), len(lines))
-        shown = [line for line in lines[max(0, first_error - 40) :] if "[INFO]" not in line]
-        report.say("".join(shown[:60]))
-        report.count("failed", "build", f"see {LOGS}/build.log")
-        return False
-    for stamp in [path / "target/engram-built" for path in LAUNCHED if path.name in built]:
-        stamp.touch()
-        os.utime(stamp, (started_at, started_at))
-    return True
+
+class Build:
+    """Packages modules and those below them, with their test classes."""
+
+    def __init__(self, modules: list[Module], options: list[str], report: Report) -> None:
+        self._modules = modules
+        self._options = options
+        self._report = report
+        self._progress = threading.Condition()
+        self._built: set[Module] = set()
+        self._succeeded = False
+        self.has_ended = False
+
+    def run(self) -> None:
+        try:
+            self._succeeded = not self._modules or self._run_maven()
+        finally:
+            with self._progress:
+                self.has_ended = True
+                self._progress.notify_all()
+
+    def wait(self, module: Module | None = None) -> bool:
+        """Waits for one module, or else for all. Returns False if the build has failed."""
+        with self._progress:
+            self._progress.wait_for(lambda: self.has_ended or module in self._built)
+            return self._succeeded or not self.has_ended
+
+    def _run_maven(self) -> bool:
+        projects = ",".join(str(module.path) for module in self._modules)
+        command = ["mvn", "-B", "-Pclass-paths", "-DskipTests", *self._options, "-pl", projects]
+        started_at = time.time()
+        child = processes.start([*command, "-am", "package"], stdout=subprocess.PIPE)
+        lines = []
+        began: dict[str, float] = {}
+        for line in child.stdout or []:
+            lines.append(line)
+            if goal := MAVEN_GOAL.search(line):
+                began.setdefault(goal[1], time.monotonic())
+            elif written := CLASS_PATH.search(line):
+                path = Path(written[1]).resolve().relative_to(ROOT)
+                self._report.timed(f"build: {path}", began[artifact(path)], "ok")
+                with self._progress:
+                    self._built.add(Module(path))
+                    self._progress.notify_all()
+        (LOGS / "build.log").write_text("".join(lines))
+        if processes.wait(child) != 0:
+            first_error = next((i for i, line in enumerate(lines) if "[ERROR]" in line), len(lines))
+            shown = [line for line in lines[max(0, first_error - 40) :] if "[INFO]" not in line]
+            self._report.say("".join(shown[:60]))
+            self._report.count("failed", "build", f"see {LOGS}/build.log")
+            return False
+        for stamp in [path / "target/engram-built" for path in LAUNCHED if path.name in began]:
+            stamp.touch()
+            os.utime(stamp, (started_at, started_at))
+        return True
+
+
+def make_aot_cache(report: Report) -> None:
+    """Otherwise servers would start slowly, and train within the time limit of a test."""
+    with _training:
+        _train_once(report)
 
 
 @cache
-def make_aot_cache(report: Report) -> None:
-    """Otherwise the launcher would make it within the time limit of a test's first start."""
-    run("build: AOT cache", ["sh", "-c", "./engram up --help >/dev/null"], report)
+def _train_once(report: Report) -> None:
+    run("build: AOT cache", [".mvn/aot-cache"], report)
 
 
 def run(name: str, command: list[str], report: Report) -> None:

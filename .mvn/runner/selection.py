@@ -41,6 +41,7 @@ READERS = {
     "*.md": ("node/tools", ["TidyTest"]),
     "deploy/engram.conf": ("node/tools", ["TidyTest"]),
     ".mvn/lint/exempt.txt": ("node/tools", ["LintExemptionsTest"]),
+    ".mvn/lint/*": ("integration-tests", ["LintScopeTest"]),
     "node/pom.xml": ("node/tools", ["*"]),
     "integration-tests/support/*": ("integration-tests", ["*"]),
     ".mvn/runner/*": ("integration-tests", ["*"]),
@@ -58,8 +59,8 @@ class Selection:
     tiers: list[Tier]
     # The modules to build, each with patterns of the form CLASS or CLASS#METHOD.
     tests: dict[Module, list[str]]
-    # None stands for all files.
-    lint: list[Path] | None = field(default_factory=list)
+    # The FILES of lint/check.py, or None to run no linter.
+    lint: list[str] | None = None
     # The patterns that must match a test.
     required: list[str] = field(default_factory=list)
 
@@ -129,7 +130,7 @@ def by_changes(files: list[Path]) -> Selection:
             tests.update({module: ["*"] for module in all_modules()})
         elif module := module_of(file):
             tests[module] = ["*"]
-    return Selection([UNIT], tests, [file for file in files if file.is_file()])
+    return Selection([UNIT], tests, [str(file) for file in files if file.is_file()] or None)
 
 
 def changed_files(base: str) -> list[Path]:

@@ -42,6 +42,9 @@ class Suite:
     properties: list[str]
     report: Report
     only_lists: bool
+    # Blocks until the build has made what the tests need, and returns False if it has failed.
+    is_built: Callable[[], bool] = lambda: True
+    claimed: threading.Lock = field(default_factory=threading.Lock)
     methods: dict[str, list[str]] = field(default_factory=dict)
     waiting: deque[str] = field(default_factory=deque)
     discovered: threading.Event = field(default_factory=threading.Event)
@@ -56,7 +59,12 @@ class Suite:
         return self.tier.name == CLUSTER.name and self.module.setting("test.mostly.waits") == "true"
 
     def run(self) -> None:
+        """Only the first call does anything."""
+        if not self.claimed.acquire(blocking=False):
+            return
         try:
+            if not self.is_built():
+                return
             worker = Worker(self.module, self.tier, self.properties)
             self._discover(worker)
             self.discovered.set()
@@ -121,6 +129,16 @@ def run_suites(first: list[Job], suites: list[Suite], threads: int, report: Repo
     main = partial(run_jobs, [*first, *others, *helpers], threads, report)
     beside = [partial(run_after_processes, suite, suites) for suite in light]
     run_jobs([main, *beside], 1 + len(beside), report)
+
+
+def run_during_build(build: phases.Build, suites: list[Suite]) -> None:
+    """Runs suites as their modules are built. It starts none after the build has ended."""
+    for suite in suites:
+        if suite.is_built() and not build.has_ended:
+            suite.run()
+    if not build.wait():
+        for suite in suites:
+            suite.waiting.clear()
 
 
 def run_after_processes(light: Suite, suites: list[Suite]) -> None:

@@ -17,9 +17,9 @@ import processes
 from modules import LOGS, ROOT, Module
 from selection import Tier
 
-# These tell a stuck class from a slow one. The long tier and chosen sizes have no limit.
-CLASS_LIMIT_SECONDS = 900
-EXIT_LIMIT_SECONDS = 120
+# A JVM is stuck if it neither ends a test nor exits for this long. Tests of the long tier and of
+# chosen sizes have no limit.
+SILENCE_LIMIT_SECONDS = 900
 # The Kafka tests download these versions.
 VERSIONS = ["kafka.version", "slf4j.version", "dependency.plugin.version"]
 
@@ -72,18 +72,20 @@ class Worker:
 
     def request(self, *fields: str) -> Iterator[list[str]]:
         """Sends a request and yields its events."""
-        limit = threading.Timer(CLASS_LIMIT_SECONDS, self._abandon)
+        with suppress(BrokenPipeError):
+            print(*fields, sep="\t", file=self._requests, flush=True)
+        while (line := self._next_event()) != "done\n":
+            if not line:
+                raise WorkerError(f"its JVM has ended with exit code {self.close()}")
+            yield line.removesuffix("\n").split("\t")
+
+    def _next_event(self) -> str:
+        limit = threading.Timer(SILENCE_LIMIT_SECONDS, self._abandon)
         limit.daemon = True
         if self._limited:
             limit.start()
         try:
-            with suppress(BrokenPipeError):
-                print(*fields, sep="\t", file=self._requests, flush=True)
-            for line in self._events:
-                if line == "done\n":
-                    return
-                yield line.removesuffix("\n").split("\t")
-            raise WorkerError(f"its JVM has ended with exit code {self.close()}")
+            return self._events.readline()
         finally:
             limit.cancel()
 
@@ -98,13 +100,13 @@ class Worker:
         with suppress(BrokenPipeError):
             self._requests.close()
         with suppress(subprocess.TimeoutExpired):
-            self._process.wait(EXIT_LIMIT_SECONDS)
+            self._process.wait(SILENCE_LIMIT_SECONDS)
         self._events.close()
         return processes.stop(self._process)
 
     def _abandon(self) -> None:
         with self._log.open("a") as log:
-            print(f"engram: stuck for {CLASS_LIMIT_SECONDS} s in these threads:", file=log)
+            print(f"engram: stuck for {SILENCE_LIMIT_SECONDS} s in these threads:", file=log)
         self._process.send_signal(signal.SIGQUIT)
         time.sleep(2)
         processes.stop(self._process)
