@@ -13,55 +13,78 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Installs other builds than the one under test below a directory, and returns their launchers. */
+/**
+ * Provides other builds than the one under test, and returns their launchers. Releases are kept in
+ * {@code ENGRAM_TOOLS} and shared by all tests.
+ */
 @NullMarked
 public final class Builds {
   private static final String EXAMPLE_PACKAGE = "io/engramdb/node/example";
+  private static final Duration BUILD_LIMIT = Duration.ofMinutes(30);
 
   private Builds() {}
 
   /** The release at feature version 0, which has no admin API. */
   public static Path first(Path parent) throws IOException {
-    return release("023cf1c", "ENGRAM_FIRST", parent);
+    return release("023cf1c", "ENGRAM_FIRST", parent, "--version");
   }
 
-  /** The release at feature version 1. */
+  /** The release at feature version 1. A later build of its control plane would replace jars. */
   public static Path previous(Path parent) throws IOException {
-    return release("1885a2cd", "ENGRAM_PREVIOUS", parent);
+    return release("1885a2cd", "ENGRAM_PREVIOUS", parent, "api", "--help");
   }
 
   /** The same release, which can also run {@code serve}. */
   public static Path previousWithControlPlane(Path parent) throws IOException {
     Path launcher = previous(parent);
-    build(launcher.getParent(), List.of(launcher.toString(), "serve", "--help"));
+    build(launcher.getParent(), "serve", "--help");
     return launcher;
   }
 
   /** The release at feature version 2, which added JSON, search, change capture and regions. */
   public static Path withFeatures(Path parent) throws IOException {
-    return release("a0c9d0f5", "ENGRAM_WITH_FEATURES", parent);
+    return release("a0c9d0f5", "ENGRAM_WITH_FEATURES", parent, "--version");
   }
 
-  /** Builds a commit from git history once, unless the variable names a built checkout. */
-  private static Path release(String commit, String variable, Path parent) throws IOException {
+  /**
+   * Builds a commit from git history once per machine, unless the variable names a built checkout.
+   * The launcher builds only the modules that the command needs.
+   */
+  private static Path release(String commit, String variable, Path parent, String... command)
+      throws IOException {
     String built = System.getenv(variable);
-    Path root = built == null ? parent.resolve(commit) : Path.of(built);
-    Path launcher = root.resolve("engram");
-    if (built == null && Files.notExists(root)) {
-      Files.createDirectory(root);
-      String archive = parent.resolve(commit + ".tar").toString();
-      String checkout = Settings.root().toString();
-      Command.run(Cluster.CLI_LIMIT, "git", "-C", checkout, "archive", "-o", archive, commit)
-          .orFail();
-      Command.run(Cluster.CLI_LIMIT, "tar", "-xf", archive, "-C", root.toString()).orFail();
-      build(root, List.of(launcher.toString(), "--version"));
+    if (built != null) {
+      return Path.of(built, "engram");
     }
-    return launcher;
+    BuildCache.Builder builder =
+        root -> {
+          String archive = parent.resolve(commit + ".tar").toString();
+          String checkout = Settings.root().toString();
+          Command.run(Cluster.CLI_LIMIT, "git", "-C", checkout, "archive", "-o", archive, commit)
+              .orFail();
+          Command.run(Cluster.CLI_LIMIT, "tar", "-xf", archive, "-C", root.toString()).orFail();
+          build(root, command);
+          // After a power cut, the cache must not hold empty files.
+          Command.run(BUILD_LIMIT, "sync").orFail();
+        };
+    return BuildCache.provide(tools().resolve("releases/" + commit), builder).resolve("engram");
   }
 
-  /** The launcher builds only the modules that its command needs. */
-  private static void build(Path root, List<String> command) {
-    Command.run(Duration.ofMinutes(10), root, Map.of("ENGRAM_BUILD", "yes"), command).orFail();
+  /** As in .mvn/tools.sh. */
+  private static Path tools() {
+    Path cache = directory("XDG_CACHE_HOME", directory("HOME", Path.of("")).resolve(".cache"));
+    return Settings.root().resolve(directory("ENGRAM_TOOLS", cache.resolve("engram")));
+  }
+
+  private static Path directory(String variable, Path fallback) {
+    String value = System.getenv().getOrDefault(variable, "");
+    return value.isEmpty() ? fallback : Path.of(value);
+  }
+
+  private static void build(Path root, String... arguments) {
+    List<String> command =
+        Stream.concat(Stream.of(root.resolve("engram").toString()), Stream.of(arguments)).toList();
+    Command.run(BUILD_LIMIT, root, Map.of("ENGRAM_BUILD", "yes"), command).orFail();
   }
 
   /** This build with the example feature of the server's tests, whose commands are gated. */
