@@ -12,12 +12,14 @@ import shutil
 import signal
 import sys
 from functools import partial
+from pathlib import Path
 from typing import NoReturn
 
 import phases
 import processes
 import selection
 from modules import LOGS, ROOT, Module, all_modules
+from plan import Plan
 from report import Report
 from selection import CLUSTER, LONG_PARTS, REST, SMOKE, UNIT, Selection, Tier, UsageError
 from suites import Job, Suite, run_during_build, run_suites
@@ -47,6 +49,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--list", action="store_true")
     parser.add_argument("--jobs", type=int)
     parser.add_argument("-D", dest="properties", action="append", default=[], type="-D{}".format)
+    # For .mvn/release.
+    parser.add_argument("--plan", type=Path)
     # For .mvn/test, which installs the tools of the parts that this prints.
     parser.add_argument("--print-long-parts", action="store_true")
     parser.set_defaults(cpus=min(cpus or 1, MAX_DEFAULT_JOBS))
@@ -74,6 +78,7 @@ def select(options: argparse.Namespace) -> Selection:
 
 def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> list[Suite]:
     threads = options.jobs or options.cpus
+    plan = Plan(options.plan)
     build = phases.Build(list(chosen.tests), [f"-T{threads}", *options.properties], report)
 
     def lint(name: str, check: str) -> None:
@@ -81,10 +86,12 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
             phases.run(f"lint: {name}", [".mvn/lint/check.py", check, *chosen.lint], report)
 
     def suite_of(module: Module, tier: Tier) -> Suite:
+        suite = Suite(module, tier, chosen.tests[module], options.properties, report, options.list)
         # The launcher would start a second build beside an unfinished one.
-        is_built = partial(build.wait, None if module.uses_launcher else module)
-        patterns = chosen.tests[module]
-        return Suite(module, tier, patterns, options.properties, report, options.list, is_built)
+        suite.is_built = partial(build.wait, None if module.uses_launcher else module)
+        suite.is_alone = tier.name == "long" and (options.jobs or 1) == 1
+        suite.plan = plan
+        return suite
 
     suites = [
         suite_of(module, tier)
@@ -103,6 +110,7 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
     run_suites(first, short, threads, report)
     # Long tests fill heaps, disks and all CPUs, and some use fixed names of the machine.
     long = [suite for suite in suites if suite.tier.name == "long"]
+    long.sort(key=lambda suite: plan.first_rank(suite.test_name("")))
     run_suites([], long, options.jobs or 1, report)
     return suites
 

@@ -14,6 +14,7 @@ from typing import TypeVar
 
 import phases
 from modules import LOGS, Module
+from plan import Plan, busy_seconds
 from report import Report
 from selection import CLUSTER, UNIT, Tier, matches
 from worker import Worker, WorkerError
@@ -21,6 +22,8 @@ from worker import Worker, WorkerError
 T = TypeVar("T")
 Job = Callable[[], object]
 SHOWN_LINES = 60
+# For the classes that a plan lets run side by side.
+WAITING_JVMS = 3
 FRAMEWORK_FRAME = re.compile(r"\tat (org\.junit|java\.base|io\.engramdb\.testing)")
 
 
@@ -44,9 +47,13 @@ class Suite:
     only_lists: bool
     # Blocks until the build has made what the tests need, and returns False if it has failed.
     is_built: Callable[[], bool] = lambda: True
+    plan: Plan = field(default_factory=Plan)
+    # Whether nothing else runs, so that the machine's CPU time is that of the current class.
+    is_alone: bool = False
     claimed: threading.Lock = field(default_factory=threading.Lock)
     methods: dict[str, list[str]] = field(default_factory=dict)
     waiting: deque[str] = field(default_factory=deque)
+    postponed: list[str] = field(default_factory=list)
     discovered: threading.Event = field(default_factory=threading.Event)
     ended: threading.Event = field(default_factory=threading.Event)
 
@@ -70,6 +77,9 @@ class Suite:
             self.discovered.set()
             self._drain(worker)
             self.run_waiting()
+            self.is_alone = False
+            self.waiting.extend(self.postponed)
+            run_jobs([self.run_waiting] * WAITING_JVMS, WAITING_JVMS, self.report)
         finally:
             self.discovered.set()
             self.ended.set()
@@ -78,6 +88,9 @@ class Suite:
         """Several threads may call this, each of which starts a JVM."""
         while self.waiting:
             self._drain(Worker(self.module, self.tier, self.properties))
+
+    def test_name(self, class_name: str) -> str:
+        return f"{self.tier.name} {self.module.path} {class_name}"
 
     def has_match(self, pattern: str) -> bool:
         tests = ((name, method) for name in self.methods for method in self.methods[name])
@@ -89,19 +102,30 @@ class Suite:
                 self.methods.setdefault(name, []).append(method)
                 if self.only_lists:
                     self.report.say(f"{self.tier.name} {self.module.path} {name}#{method}")
-        if self.methods and not self.only_lists:
+        tests = {self.test_name(name): name for name in self.methods}
+        due = sorted(tests.keys() - self.plan.passed)
+        if due and not self.only_lists:
             if self.starts_processes:
                 phases.make_aot_cache(self.report)
-            self.waiting.extend(sorted(self.methods))
+            for test in sorted(due, key=lambda each: self.plan.ranks.get(each, 0)):
+                queue = self.postponed if test in self.plan.side_by_side else self.waiting
+                queue.append(tests[test])
 
     def _drain(self, worker: Worker) -> None:
-        # A failure ends the JVM, so that its leftovers cannot affect another class.
-        passed = all(self._run_class(worker, name) for name in consume(self.waiting))
-        if worker.close() != 0 and passed:
+        passed = []
+        for name in consume(self.waiting):
+            if not self._run_class(worker, name):
+                # A failure ends the JVM, so that its leftovers cannot affect another class.
+                worker.close()
+                return
+            passed.append(name)
+        if worker.close() != 0:
             self.report.count("failed", str(self.module.path), excerpt(worker.take_output()))
+            for name in passed:
+                self.plan.record(self.test_name(name), False, 0, None)
 
     def _run_class(self, worker: Worker, name: str) -> bool:
-        began = time.monotonic()
+        began, busy = time.monotonic(), busy_seconds()
         short = name.rpartition(".")[2]
         results: list[list[str]] = []
         try:
@@ -111,6 +135,8 @@ class Suite:
         for outcome, test, reason in results:
             self.report.count(outcome, f"{short}#{test}", reason)
         passed = all(outcome != "failed" for outcome, _, _ in results)
+        cpu_seconds = busy_seconds() - busy if self.is_alone else None
+        self.plan.record(self.test_name(name), passed, time.monotonic() - began, cpu_seconds)
         output = worker.take_output()
         log = LOGS / f"{self.module.path.name}-{self.tier.name}-{name}.log"
         log.write_text(output)

@@ -32,7 +32,9 @@ class ReleaseChecksIT {
     git init -q && mkdir .ci .mvn integration-tests && cp "$0"/.mvn/release* .mvn
     printf 'target\\n__pycache__\\n' >.gitignore
     printf '#!/bin/sh\\neval "$DURING"; exit $RESULT\\n' >engram && chmod +x engram
-    cp engram .ci/run && commit
+    mkdir -p client-compat/upstream
+    for copy in .ci/run client-compat/upstream/run integration-tests/soak; do cp engram $copy; done
+    commit
     RESULT=1 .mvn/release kafka || true
     RESULT=0 .mvn/release default --publish
     commit && rm -r target
@@ -97,6 +99,52 @@ class ReleaseChecksIT {
     assertEquals(remaining, passedParts("HEAD"));
   }
 
+  @Test
+  void failuresAndShortPartsComeFirstAndSoaksLast() {
+    String script =
+        """
+        RESULT=1 .mvn/release install >/dev/null || echo >>engram && commit
+        RESULT=0 .mvn/release soak-regions scenarios-r install arm64 | grep -oP 'running \\K[^;]+'
+        """;
+    assertEquals("install\narm64\nscenarios\nsoak-regions\n", bash(script).orFail().out());
+  }
+
+  @Test
+  void modesOfTheRedisSuiteRunSideBySideInTheirOwnWorktrees() {
+    String script =
+        """
+        export DURING='touch "$TMPDIR/mode-$(pwd | cksum)"
+          until [ "$(ls "$TMPDIR" | grep -c ^mode-)" -eq 2 ]; do sleep 0.1; done'
+        RESULT=0 timeout 240 .mvn/release upstream upstream-spawn
+        """;
+    bash(script).orFail();
+  }
+
+  @Test
+  void theSharesOfTwoMachinesMergeIntoAWholeRelease() {
+    String script =
+        """
+        echo 'provide_test_tools() { :; }' >.mvn/tools.sh && cp engram "$TMPDIR/mvn" && commit
+        export RESULT=0 PATH=$TMPDIR:$PATH
+        git clone -q . "$TMPDIR/other"
+        "$TMPDIR/other/.mvn/release" --share 2/2 --publish
+        .mvn/release --share 1/2
+        .mvn/release --status >/dev/null && exit 1
+        .mvn/release --status --merge "$TMPDIR/other/integration-tests/release.json"
+        """;
+    List<String> started =
+        bash(script).orFail().out().lines().filter(line -> line.contains(" running ")).toList();
+
+    assertEquals(
+        started.size(), started.stream().map(line -> line.split(";", 2)[0]).distinct().count());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--share 3/2, 64", "--share 1/2 kafka, 64", "--merge engram, 3", "--merge none, 3"})
+  void aWrongShareOrRecordIsRefused(String arguments, int exitCode) {
+    assertEquals(exitCode, bash(".mvn/release " + arguments).exitCode());
+  }
+
   private String passedParts(String commit) {
     return bash(".mvn/release --status " + commit + " | awk '/passed in/ {print $1}' | xargs")
         .out()
@@ -106,6 +154,6 @@ class ReleaseChecksIT {
   private Command.Result bash(String script) {
     List<String> command = List.of("bash", "-ec", PRELUDE + script, Settings.root().toString());
     return Command.run(
-        Duration.ofMinutes(1), directory, Map.of("TMPDIR", worktrees.toString()), command);
+        Duration.ofMinutes(5), directory, Map.of("TMPDIR", worktrees.toString()), command);
   }
 }

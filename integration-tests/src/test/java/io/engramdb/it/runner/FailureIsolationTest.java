@@ -84,7 +84,8 @@ class FailureIsolationTest {
         import report, selection, suites
         results = report.Report()
         module = modules.Module(pathlib.Path("integration-tests"))
-        suites.Suite(module, selection.Tier("unit", "specimen"), ["*"], [], results, False).run()
+        tier = selection.Tier("unit", "specimen")
+        suites.Suite(module, tier, ["FailureIsolationTest$*"], [], results, False).run()
         sys.exit(results.finish())
         """;
     List<String> command =
