@@ -47,6 +47,8 @@ JAVAC_FLAGS = [
     for access, packages in JAVAC_PACKAGES.items()
     for package in packages
 ]
+# javac starts with 8 MB, and grows only by full collections.
+JAVAC_MEMORY = ["-J-Xms768m", "-J-XX:MetaspaceSize=256m"]
 # The result of new code must not depend on the host's locale, charset or time zone.
 HOST_CHECKS = [
     "DefaultLocale",
@@ -190,7 +192,8 @@ def check_java(files: list[Path], class_path: str) -> list[str]:
     modules = sorted(set(map(module_of, files)))
     uncompiled = [f"{module}/src/{kind}/java" for module in modules for kind in ("bench", "fuzz")]
     with tempfile.TemporaryDirectory() as output:
-        javac = [str(compiler), *JAVAC_FLAGS, "-d", output, "-processorpath", linters]
+        javac = [str(compiler), *JAVAC_MEMORY, *JAVAC_FLAGS, "-d", output]
+        javac += ["-processorpath", linters]
         javac += ["-classpath", os.pathsep.join([class_path, linters])]
         javac += ["-sourcepath", os.pathsep.join(uncompiled)]
         with ThreadPoolExecutor() as pool:
