@@ -12,6 +12,8 @@ from functools import cache
 PACKAGE = re.compile(r"^package ([\w.]+);", re.MULTILINE)
 # The formatter indents all other declarations.
 TOP_LEVEL_TYPE = re.compile(r"^(?:[\w@-]+ )*(?:class|enum|record|@?interface) (\w+)", re.MULTILINE)
+# A test that reads a clock may check a time limit.
+ISOLATED = re.compile(r"@Isolated|nanoTime|currentTimeMillis|Instant\.now|assertTimeout")
 
 
 def is_test_source(file: str) -> bool:
@@ -46,7 +48,7 @@ class TestSources:
         return found
 
     def is_isolated(self, class_name: str) -> bool:
-        return any("@Isolated" in self._texts[file] for file in self._declaring(class_name))
+        return any(ISOLATED.search(self._texts[file]) for file in self._declaring(class_name))
 
     def _declaring(self, class_name: str) -> set[str]:
         package, _, name = class_name.partition("$")[0].rpartition(".")

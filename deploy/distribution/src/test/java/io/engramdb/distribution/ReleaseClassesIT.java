@@ -86,6 +86,12 @@ class ReleaseClassesIT {
   }
 
   @Test
+  void aClassThatReadsAClockRunsAlone() {
+    bash("release && echo 'long began = System.nanoTime();' >>$tests/Idle.java && commit");
+    assertEquals("Idle", bash("release"));
+  }
+
+  @Test
   void aFailedClassRunsFirstAndAloneOnTheNextCommit() {
     bash("release && FAILS=Idle release");
     assertEquals("Idle Timed Busy", bash("echo >Server.java && commit && FAILS=Busy release"));
