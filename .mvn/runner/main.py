@@ -96,8 +96,8 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
     suites = [
         suite_of(module, tier)
         for tier in chosen.tiers
-        for module in chosen.tests
-        if selection.may_have_tests(module, tier)
+        for module in all_modules()
+        if module in chosen.tests and selection.may_have_tests(module, tier)
     ]
     early = partial(run_during_build, build, [suite for suite in suites if suite.tier == UNIT])
     first: list[Job] = [build.run, partial(lint, "scripts", "scripts"), *[early] * (threads - 1)]
