@@ -119,6 +119,8 @@ class Suite:
                 worker.close()
                 return
             passed.append(name)
+            if not self.is_built():
+                self.waiting.clear()
         if worker.close() != 0:
             self.report.count("failed", str(self.module.path), excerpt(worker.take_output()))
             for name in passed:
@@ -162,9 +164,7 @@ def run_during_build(build: phases.Build, suites: list[Suite]) -> None:
     for suite in suites:
         if suite.is_built() and not build.has_ended:
             suite.run()
-    if not build.wait():
-        for suite in suites:
-            suite.waiting.clear()
+    build.wait()
 
 
 def run_after_processes(light: Suite, suites: list[Suite]) -> None:
