@@ -90,6 +90,7 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
         # The launcher would start a second build beside an unfinished one.
         suite.is_built = partial(build.wait, None if module.uses_launcher else module)
         suite.is_alone = tier.name == "long" and (options.jobs or 1) == 1
+        suite.may_skip = not options.ci
         suite.plan = plan
         return suite
 

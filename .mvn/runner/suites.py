@@ -50,6 +50,7 @@ class Suite:
     plan: Plan = field(default_factory=Plan)
     # Whether nothing else runs, so that the machine's CPU time is that of the current class.
     is_alone: bool = False
+    may_skip: bool = True
     claimed: threading.Lock = field(default_factory=threading.Lock)
     methods: dict[str, list[str]] = field(default_factory=dict)
     waiting: deque[str] = field(default_factory=deque)
@@ -134,6 +135,9 @@ class Suite:
             results.extend(worker.request("run", name, *self.methods[name]))
         except WorkerError as error:
             results.append(["failed", "*", str(error)])
+        for result in results:
+            if result[0] == "skipped" and not self.may_skip:
+                result[0], result[2] = "failed", f"--ci allows no skipped test: {result[2]}"
         for outcome, test, reason in results:
             self.report.count(outcome, f"{short}#{test}", reason)
         passed = all(outcome != "failed" for outcome, _, _ in results)
