@@ -43,6 +43,8 @@
     <test.tags>!long &amp; !specimen</test.tags>
     <!-- The long suite leaves the linters and the format check to the default run. -->
     <lint.skip>false</lint.skip>
+    <formatter.phase>validate</formatter.phase>
+    <compiler.warnings>all,-processing,-serial,-options,-classfile,-requires-automatic</compiler.warnings>
 
     <!-- Every version stands here and nowhere else. -->
     <!-- 4.2.19 and 4.2.20 lack their native jars in the registry; 4.2.18 is the newest complete one. -->
@@ -111,6 +113,7 @@
     <nullaway.version>0.14.4</nullaway.version>
 
     <toolchains.plugin.version>3.3.0</toolchains.plugin.version>
+    <resources.plugin.version>3.3.1</resources.plugin.version>
     <compiler.plugin.version>3.16.0</compiler.plugin.version>
     <surefire.plugin.version>3.6.1</surefire.plugin.version>
     <jar.plugin.version>3.5.1</jar.plugin.version>
@@ -191,17 +194,91 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <profiles>
     <profile>
+      <!-- Maven may run under JDK 17; compiler and tests use JDK 25 all the same. -->
+      <id>other-jdk</id>
+      <activation>
+        <jdk>!25</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>${toolchains.plugin.version}</version>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[25,26)</version>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The launcher builds with -Dmaven.test.skip=true, loads no plugin for tests, and shows no warning. -->
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <formatter.phase>none</formatter.phase>
+        <compiler.warnings>none</compiler.warnings>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-test</id>
+                  <phase>none</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- Maven fetches test libraries even if it compiles no test, so modules name them in a profile
+         like this one. -->
+    <profile>
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>has-tests</id>
       <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
         <file>
           <exists>src/test/java</exists>
         </file>
@@ -216,7 +293,8 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- "./engram test" starts the tests and the linters itself, with these class paths. -->
+      <!-- "./engram test" starts the tests and the linters itself, with these class paths.
+           Modules copy their libraries in an earlier phase, so tests can start once it is written. -->
       <id>class-paths</id>
       <build>
         <plugins>
@@ -244,6 +322,11 @@
   <build>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-resources-plugin</artifactId>
+          <version>${resources.plugin.version}</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
@@ -303,7 +386,7 @@
           <version>${compiler.plugin.version}</version>
           <configuration>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-options,-classfile,-requires-automatic</arg>
+              <arg>-Xlint:${compiler.warnings}</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -326,23 +409,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven may run under JDK 17; compiler and tests use JDK 25 all the same. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${toolchains.plugin.version}</version>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -350,7 +416,7 @@
           <execution>
             <id>formatter</id>
             <inherited>false</inherited>
-            <phase>validate</phase>
+            <phase>${formatter.phase}</phase>
             <goals>
               <goal>copy</goal>
             </goals>

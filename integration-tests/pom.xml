@@ -77,7 +77,7 @@
           <execution>
             <!-- bench/run starts the load generator with everything in target/lib. -->
             <id>libraries</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

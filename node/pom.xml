@@ -152,7 +152,7 @@
           <execution>
             <!-- Loaded through java.library.path, so that /tmp need not be executable. -->
             <id>native-libraries</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>unpack-dependencies</goal>
             </goals>
@@ -169,7 +169,7 @@
           <execution>
             <!-- The launcher runs node.jar, whose manifest names these. -->
             <id>libraries</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
@@ -180,7 +180,7 @@
           </execution>
           <execution>
             <id>libraries-of-s3</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
