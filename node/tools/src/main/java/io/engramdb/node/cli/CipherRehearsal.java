@@ -24,8 +24,8 @@ final class CipherRehearsal {
     EphemeralCipher cipher = new EphemeralCipher();
     Random random = new Random(1);
     byte[] plain = new byte[1 << MAX_SIZE_BITS];
-    long endNs = System.nanoTime() + LENGTH.toNanos();
-    while (System.nanoTime() < endNs) {
+    TrainingClock clock = new TrainingClock(LENGTH);
+    while (clock.isRunning()) {
       byte[] place = new byte[random.nextInt(64)];
       int length = random.nextInt(1 << (1 + random.nextInt(MAX_SIZE_BITS)));
       cipher.decrypt(place, cipher.encrypt(place, plain, 0, length));

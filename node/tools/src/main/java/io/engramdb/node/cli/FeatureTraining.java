@@ -1,6 +1,5 @@
 package io.engramdb.node.cli;
 
-import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.local.ClusterSettings;
 import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class FeatureTraining {
   private static final Duration LOAD = Duration.ofSeconds(2);
-  private static final Duration READY_LIMIT = Duration.ofSeconds(30);
-  private static final Duration POLL = Duration.ofMillis(50);
   private static final int CONNECTIONS = 2;
 
   private static final List<String> INDEXES =
@@ -65,28 +62,23 @@ final class FeatureTraining {
     return HexFormat.of().formatHex(bytes);
   }
 
-  static void run(ServerAddress primary, int timeoutMs) throws IOException, InterruptedException {
-    try (RespClient client = RespClient.connect(primary, timeoutMs)) {
-      for (String index : INDEXES) {
-        callWhenReady(client, index.split(" ", -1));
-      }
+  static void run(TrainingSteps steps) throws IOException, InterruptedException {
+    for (String index : INDEXES) {
+      steps.run("creating a search index", primary -> create(primary, index));
     }
-    new RehearsalLoad(primary, REQUESTS, CONNECTIONS, timeoutMs).run(LOAD.toNanos());
+    TrainingClock clock = new TrainingClock(LOAD);
+    steps.run(
+        "running JSON and search commands",
+        primary -> new RehearsalLoad(primary, REQUESTS, CONNECTIONS).run(clock));
   }
 
-  /** A new cluster refuses these until its members have agreed on their version and key. */
-  private static void callWhenReady(RespClient client, String[] request) throws IOException {
-    long startNanos = System.nanoTime();
-    while (true) {
-      try {
-        client.call(request);
-        return;
-      } catch (RespClient.ErrorReply refused) {
-        if (!(refused.isTemporary() || refused.needsFeatureVersion())
-            || System.nanoTime() - startNanos > READY_LIMIT.toNanos()) {
-          throw refused;
-        }
-        Poll.pause(POLL);
+  private static void create(ServerAddress primary, String index) throws IOException {
+    try (RespClient client = RespClient.connect(primary, TrainingSteps.NO_TIMEOUT)) {
+      client.call(index.split(" ", -1));
+    } catch (RespClient.ErrorReply refused) {
+      // An earlier attempt may have lost only its reply.
+      if (!String.valueOf(refused.getMessage()).contains("already exists")) {
+        throw refused;
       }
     }
   }

@@ -79,41 +79,41 @@ final class RehearsalLoad {
   private final ServerAddress primary;
   private final List<String> requests;
   private final int connections;
-  private final int timeoutMs;
   private final byte[] value = "v".repeat(64).getBytes(StandardCharsets.US_ASCII);
 
-  RehearsalLoad(ServerAddress primary, int timeoutMs) {
-    this(primary, List.of(COMMON_REQUESTS), CLIENTS, timeoutMs);
+  RehearsalLoad(ServerAddress primary) {
+    this(primary, List.of(COMMON_REQUESTS), CLIENTS);
   }
 
-  RehearsalLoad(ServerAddress primary, List<String> requests, int connections, int timeoutMs) {
+  RehearsalLoad(ServerAddress primary, List<String> requests, int connections) {
     this.primary = primary;
     this.requests = requests;
     this.connections = connections;
-    this.timeoutMs = timeoutMs;
   }
 
   /** Returns when each client has sent its requests for so long, or throws what one has met. */
-  void run(long lengthNs) throws IOException, InterruptedException {
-    long endNs = System.nanoTime() + lengthNs;
+  void run(TrainingClock clock) throws IOException, InterruptedException {
     try (ExecutorService threads = Executors.newFixedThreadPool(connections)) {
       List<Callable<Void>> clients = new ArrayList<>();
       for (int i = 0; i < connections; i++) {
         int client = i;
-        clients.add(() -> work(client, endNs));
+        clients.add(() -> work(client, clock));
       }
       for (Future<Void> done : threads.invokeAll(clients)) {
         done.get();
       }
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof RespClient.ErrorReply refused) {
+        throw refused;
+      }
       throw new IOException("a client of the rehearsal: " + e.getCause(), e);
     }
   }
 
-  private Void work(int client, long endNs) throws IOException {
-    try (RespClient connection = RespClient.connect(primary, timeoutMs)) {
+  private Void work(int client, TrainingClock clock) throws IOException {
+    try (RespClient connection = RespClient.connect(primary, TrainingSteps.NO_TIMEOUT)) {
       int round = client;
-      while (System.nanoTime() < endNs) {
+      while (clock.isRunning()) {
         // Like an application: one kind of request for a while, then another one, then all mixed.
         int pipeline = PIPELINES[round % PIPELINES.length];
         for (String request : requests) {

@@ -21,11 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 
 /**
@@ -36,9 +33,6 @@ import picocli.CommandLine.Command;
  */
 @Command(name = "rehearse", hidden = true, mixinStandardHelpOptions = true)
 final class RehearseCommand implements Callable<Integer> {
-  private static final int TIMEOUT_MS = 5000;
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final long POLL_MS = 50;
   private static final Duration LOAD = Duration.ofSeconds(7);
   private static final int SNAPSHOTS = 4;
   private static final int KEYS = 50_000;
@@ -60,10 +54,11 @@ final class RehearseCommand implements Callable<Integer> {
         train(
             root.resolve("secure"),
             FeatureTraining.secure(SETTINGS, root.resolve("data.key")),
-            primary -> FeatureTraining.run(primary, TIMEOUT_MS));
+            FeatureTraining::run);
       } finally {
         ClusterDirectory.delete(root);
       }
+      report("saving the profiles");
       return ExitCode.OK;
     } catch (IOException | ConfigException e) {
       throw new CliException("rehearsal failed: " + e.getMessage(), e);
@@ -71,7 +66,7 @@ final class RehearseCommand implements Callable<Integer> {
   }
 
   private interface Clients {
-    void run(ServerAddress primary) throws IOException, InterruptedException;
+    void run(TrainingSteps steps) throws IOException, InterruptedException;
   }
 
   private static void train(Path root, ClusterSettings settings, Clients clients)
@@ -91,7 +86,13 @@ final class RehearseCommand implements Callable<Integer> {
       nodes.add(List.of(file, "--log-create", "yes", "--enable-debug-command", "yes"));
       addresses.add(member.address(settings, authority));
     }
-    NodeMain.rehearse(nodes, () -> clients.run(awaitPrimary(addresses)));
+    report("starting the " + root.getFileName() + " cluster");
+    TrainingSteps steps = new TrainingSteps(addresses, RehearseCommand::report);
+    NodeMain.rehearse(nodes, () -> clients.run(steps));
+  }
+
+  private static void report(String step) {
+    System.err.println("engram: " + step);
   }
 
   private static ClusterFile onFreePorts(ClusterFile plan) throws IOException {
@@ -116,36 +117,23 @@ final class RehearseCommand implements Callable<Integer> {
     return socket.getLocalPort();
   }
 
-  private static ServerAddress awaitPrimary(List<ServerAddress> members)
-      throws IOException, InterruptedException {
-    long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-    while (System.nanoTime() < deadlineNs) {
-      for (ServerAddress member : members) {
-        try (RespClient client = RespClient.connect(member, TIMEOUT_MS)) {
-          Map<String, String> facts = RespClient.infoFields(client.call("INFO", "raft"));
-          if (facts.getOrDefault("raft_state", "").equals("leading")) {
-            return member;
-          }
-        }
-      }
-      new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
-    }
-    throw new IOException("no primary within " + LIMIT.toSeconds() + " s");
+  private static void use(TrainingSteps steps) throws IOException, InterruptedException {
+    steps.run("connecting", RehearseCommand::greet);
+    TrainingClock clock = new TrainingClock(LOAD);
+    steps.run("running common commands", primary -> new RehearsalLoad(primary).run(clock));
+    steps.run("taking snapshots", RehearseCommand::snapshots);
   }
 
-  private static void use(ServerAddress primary) throws IOException, InterruptedException {
-    try (RespClient client = RespClient.connect(primary, TIMEOUT_MS)) {
+  private static void greet(ServerAddress primary) throws IOException {
+    try (RespClient client = RespClient.connect(primary, TrainingSteps.NO_TIMEOUT)) {
       client.call("PING");
       client.call("INFO", "replication");
     }
-    new RehearsalLoad(primary, TIMEOUT_MS).run(LOAD.toNanos());
-    snapshots(primary);
   }
 
   /** Of many keys: otherwise the first one is made by code that is being compiled. */
   private static void snapshots(ServerAddress primary) throws IOException {
-    int timeoutMs = (int) LIMIT.toMillis();
-    try (RespClient client = RespClient.connect(primary, timeoutMs)) {
+    try (RespClient client = RespClient.connect(primary, TrainingSteps.NO_TIMEOUT)) {
       for (int number = 0; number < SNAPSHOTS; number++) {
         // There is none of a state that one was made of already.
         client.call("DEBUG", "POPULATE", Integer.toString(KEYS), "saved" + number);
