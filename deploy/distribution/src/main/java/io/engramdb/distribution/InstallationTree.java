@@ -55,20 +55,6 @@ final class InstallationTree {
     new Libraries(root.resolve("app"), root.resolve("licenses"), release).copyAll();
   }
 
-  /**
-   * The cache stays valid wherever the tree is moved, while the jars keep their modification times.
-   */
-  void trainAotCache(Path work) throws IOException {
-    ProcessBuilder training = new ProcessBuilder(root.resolve(LAUNCHER).toString(), "rehearse");
-    training.environment().keySet().removeIf(name -> name.startsWith("ENGRAM_"));
-    // Relative paths, because the launcher splits this variable at spaces.
-    training
-        .environment()
-        .put("ENGRAM_JAVA_OPTS", "-XX:AOTCacheOutput=engram.aot -Djava.io.tmpdir=.");
-    Subprocess.run(training.directory(work.toFile())).orThrow();
-    Files.move(work.resolve("engram.aot"), root.resolve("app/engram.aot"));
-  }
-
   private static String completionScript() {
     CommandLine engram = EngramMain.commandLine();
     // The node's command line has only help entries for the control plane's commands.

@@ -6,8 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.zip.Deflater;
@@ -93,17 +96,18 @@ public final class PackageCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(work)));
 
     Path root = work.resolve(release.name());
-    InstallationTree tree = new InstallationTree(root, release);
     if (!formats.equals(Set.of(Format.KAFKA))) {
+      BuildJdk jdk = BuildJdk.current();
+      jdk.ageWarning(LocalDate.now(ZoneOffset.UTC)).ifPresent(text -> report("warning: " + text));
       report("assembling the runtime and the libraries ...");
-      tree.assemble();
+      new InstallationTree(root, release).assemble();
       if (!quick) {
-        report("preparing quick starts ...");
-        tree.trainAotCache(work);
+        AotTraining.run(jdk, root, work, PackageCommand::report);
       }
     }
     int compression = quick ? Deflater.NO_COMPRESSION : Deflater.DEFAULT_COMPRESSION;
     for (Format format : formats) {
+      report("writing the format " + format.name().toLowerCase(Locale.ROOT) + " ...");
       Path file =
           switch (format) {
             case TARBALL ->

@@ -10,7 +10,8 @@ import java.util.Set;
 
 /** The result of a program that has ended; {@code output} includes its standard error. */
 record Subprocess(String program, int exitCode, String output) {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  /** Engram's own programs begin the lines that name their steps with this. */
+  private static final String STEP_PREFIX = "engram: ";
 
   static Subprocess run(String... command) throws IOException {
     return run(new ProcessBuilder(command));
@@ -22,18 +23,38 @@ record Subprocess(String program, int exitCode, String output) {
     Path log = Files.createTempFile("engram-package-", ".log");
     try {
       Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-      if (!process.waitFor(LIMIT)) {
-        process.destroyForcibly();
-        throw new IOException(program + " did not end within " + LIMIT.toMinutes() + " minutes");
-      }
-      return new Subprocess(
-          program, process.exitValue(), new String(Files.readAllBytes(log), UTF_8));
+      long startNanos = System.nanoTime();
+      ProcessWatchdog.DEFAULT.await(process, program, () -> report(program, startNanos, log));
+      return new Subprocess(program, process.exitValue(), read(log));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for " + program, e);
     } finally {
       Files.delete(log);
     }
+  }
+
+  private static void report(String program, long startNanos, Path log) {
+    String step;
+    try {
+      step =
+          read(log)
+              .lines()
+              .filter(line -> line.startsWith(STEP_PREFIX))
+              .map(line -> ", " + line.substring(STEP_PREFIX.length()))
+              .reduce("", (_, later) -> later);
+    } catch (IOException unreadable) {
+      step = "";
+    }
+    System.err.printf(
+        "engram: waiting for %s ... %d s%s%n",
+        Path.of(program).getFileName(),
+        Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
+        step);
+  }
+
+  private static String read(Path log) throws IOException {
+    return new String(Files.readAllBytes(log), UTF_8);
   }
 
   /** Returns the output of a program that succeeded. */
