@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# Builds a clone's jars and AOT cache when they are missing or outdated. Sourced by ./engram, which
-# sets $home, $module, $java and $node_jar.
+# Builds a clone's jars when they are missing or outdated. Sourced by ./engram, which sets $home and
+# $module.
 
 # shellcheck source=.mvn/tools.sh
 . "$home/.mvn/tools.sh"
@@ -13,11 +13,10 @@ if [ "$module" != node ]; then
   )
 fi
 [ "$module" != deploy/distribution ] || sources+=("$home"/deploy/kafka-connect/{pom.xml,src/main})
-cache=$home/node/target/engram.aot
 
-# scratch [-d]: as mktemp, also if the temporary directory is read-only.
+# As mktemp, also if the temporary directory is read-only.
 scratch() {
-  mktemp "$@" 2>/dev/null || { mkdir -p "$home/target" && mktemp "$@" "$home/target/tmp.XXXXXX"; }
+  mktemp 2>/dev/null || { mkdir -p "$home/target" && mktemp "$home/target/tmp.XXXXXX"; }
 }
 
 # True when the jar is missing or a source is younger than the last build.
@@ -31,7 +30,7 @@ needs_build() {
 }
 
 build() {
-  local log pid seconds=0 begun
+  local log pid ticks=0 begun
   provide_maven
   if [ "$module" != node ]; then
     provide_node
@@ -40,18 +39,21 @@ build() {
   fi
   log=$(scratch) || exit 3
   begun=$(scratch) || exit 3
+  cancel_training
   prepare_build "$home"
   say "building (the first time takes a minute or more, libraries are downloaded) ..."
-  (cd "$home" && exec mvn -q -Dmaven.test.skip=true -pl "$module" -am package) >"$log" 2>&1 9>&- </dev/null &
+  # Verifying the classes of Maven and javac would take seconds.
+  (cd "$home" && MAVEN_OPTS="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${MAVEN_OPTS:-}" \
+    exec mvn -q -T1C -Dmaven.test.skip=true -pl "$module" -am package) >"$log" 2>&1 9>&- </dev/null &
   pid=$!
   trap 'kill "$pid" 2>/dev/null; rm -f "$log" "$begun"; exit 130' INT TERM
   while kill -0 "$pid" 2>/dev/null; do
-    sleep 1
-    seconds=$((seconds + 1))
+    sleep 0.2
+    ticks=$((ticks + 1))
     if [ -t 2 ]; then
-      printf '\rengram: building ... %d s ' "$seconds" >&2
-    elif [ $((seconds % 15)) -eq 0 ]; then
-      say "building ... $seconds s"
+      printf '\rengram: building ... %d s ' $((ticks / 5)) >&2
+    elif [ $((ticks % 75)) -eq 0 ]; then
+      say "building ... $((ticks / 5)) s"
     fi
   done
   [ -t 2 ] && printf '\n' >&2
@@ -68,6 +70,7 @@ build() {
   # carries that time.
   touch -r "$begun" "$home"/{node,"$module"}/target/engram-built
   rm -f "$log" "$begun"
+  node_jar=$(jar_of node) cache_matches_jars || rm -f "$home/node/target/engram.aot"
 }
 
 # alone NEEDED WORK: does the work if it is needed; of two runs at once the second one waits and finds
@@ -86,33 +89,14 @@ alone() {
   fi
 }
 
-needs_cache() {
-  [ -w "$home/node/target" ] || return 1
-  # Any of the jars: a library of ours may change alone, and the JVM would refuse the cache silently.
-  [ ! -e "$cache" ] ||
-    [ -n "$(find "$node_jar" "$home/node/target/lib" -name '*.jar' -newer "$cache" -print -quit)" ]
-}
+# A training in the background ends when this file is gone; see aot-cache.
+cancel_training() { rm -f "$home/node/target/engram.aot.training" 2>/dev/null; }
 
-make_cache() {
-  local fresh=$cache.$$ work pid limit=(timeout 180)
-  work=$(scratch -d) || return
-  say "preparing quick starts ..."
-  select_flags rehearse
-  command -v timeout >/dev/null || limit=(env) # macOS has none.
-  # timeout leads a process group of its own, which Ctrl-C does not reach.
-  "${limit[@]}" "$java" "${flags[@]}" -Djava.io.tmpdir="$work" \
-    -XX:AOTCacheOutput="$fresh" -cp "$node_jar" io.engramdb.node.cli.EngramMain \
-    rehearse >/dev/null 2>&1 9>&- </dev/null &
-  pid=$!
-  trap 'kill -9 -- "-$pid" "$pid" 2>/dev/null; wait "$pid" 2>/dev/null
-    rm -rf "$fresh" "$fresh.config" "$work"; exit 130' INT TERM
-  if ! wait "$pid" || [ ! -s "$fresh" ]; then
-    # An empty file: tried once for this program, without success.
-    say "that failed, so servers start slower; to try again, remove $cache"
-    : >"$fresh"
-  fi
-  trap - INT TERM
-  sync "$fresh"
-  mv "$fresh" "$cache"
-  rm -rf "$fresh.config" "$work"
+# schedule_training ARGUMENT...: for a command line of ./engram.
+schedule_training() {
+  case " $* " in
+    *" --help "* | *" -h "*) ;;
+    " up "* | " upgrade "* | " serve "*) "$home/.mvn/aot-cache" --background $$ ;;
+    " down "*) cancel_training ;;
+  esac
 }

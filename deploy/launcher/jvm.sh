@@ -60,12 +60,31 @@ add_server_flags() {
   [ "$(nproc 2>/dev/null || echo 4)" -gt 2 ] || flags+=(-XX:ParallelGCThreads=1)
 }
 
+# Earlier updates use an AOT cache whose jars have changed, and so run old code (JDK-8377932).
+# BuildJdk applies the same rule to packages.
+jvm_checks_cached_jars() {
+  local version='JRE \(([0-9]+)(\.[0-9]+\.([0-9]+))?'
+  [[ $("$java" -Xinternalversion 2>/dev/null) =~ $version ]] || return
+  case ${BASH_REMATCH[1]} in
+    25) [ "${BASH_REMATCH[3]:-0}" -ge 3 ] ;;
+    26) [ "${BASH_REMATCH[3]:-0}" -ge 2 ] ;;
+  esac
+}
+
+# Whether there is an AOT cache, and no jar has changed since it was made.
+cache_matches_jars() {
+  local directory=${node_jar%/*} jar
+  [ -s "$directory/engram.aot" ] || return
+  for jar in "$node_jar" "$directory"/lib/*.jar; do
+    [ ! "$jar" -nt "$directory/engram.aot" ] || return
+  done
+}
+
 # The AOT cache holds linked classes and method profiles from a training run (`engram rehearse`).
-# It halves the work of a start. The JVM ignores it if the jars have changed.
+# It halves the work of a start.
 add_cache_flags() {
-  local cache=${node_jar%/*}/engram.aot
-  if [ -s "$cache" ]; then
-    flags+=("-XX:AOTCache=$cache" -Xlog:cds=off -Xlog:aot=off)
+  if cache_matches_jars && jvm_checks_cached_jars; then
+    flags+=("-XX:AOTCache=${node_jar%/*}/engram.aot" -Xlog:cds=off -Xlog:aot=off)
   else
     # Compile later than usual, or compilation dominates the start.
     flags+=(-XX:CompileThresholdScaling=4)
