@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Unpacks packages of Debian 13 into a private directory, without privileges. Sourced by tools.sh.
+# Unpacks Debian's packages into a private directory, without privileges. Sourced by tools.sh.
 #
 # Debian 12 has no JDK 25, but its mirrors also carry Debian 13 and its keyring verifies that
 # release. apt runs with its own lists and cache, so the system's packages are not affected.
@@ -14,6 +14,7 @@ debian_mirrors() {
 }
 
 # debian_download WORK PACKAGE...: downloads the packages and their dependencies to WORK/archives.
+# They come from Debian 13, unless $debian_release names the system's own release.
 debian_download() {
   local work=$1 mirror
   mkdir -p "$work"/{lists/partial,archives/partial,empty} || return
@@ -28,11 +29,15 @@ Dir::State "$work" { Lists "$work/lists"; status "$work/status"; };
 Dir::Etc { SourceList "$work/sources.list"; SourceParts "$work/empty"; };
 Dir::Etc { Preferences "$work/preferences"; PreferencesParts "$work/empty"; };
 CONF
-  # Without this entry Maven would bring a second Java runtime.
-  printf '%s\n' 'Package: default-jre-headless' 'Status: install ok installed' \
-    'Architecture: all' 'Version: 2:25' >"$work/status"
+  if [ -n "${debian_release:-}" ]; then
+    cp /var/lib/dpkg/status "$work/status" || return
+  else
+    # Without this entry Maven would bring a second Java runtime.
+    printf '%s\n' 'Package: default-jre-headless' 'Status: install ok installed' \
+      'Architecture: all' 'Version: 2:25' >"$work/status"
+  fi
   for mirror in $(debian_mirrors); do
-    echo "deb [signed-by=$debian_keyring] $mirror trixie main" >"$work/sources.list"
+    echo "deb [signed-by=$debian_keyring] $mirror ${debian_release:-trixie} main" >"$work/sources.list"
     apt-get -c "$work/apt.conf" -qq update --error-on=any &&
       apt-get -c "$work/apt.conf" -qq install --download-only --no-install-recommends "${@:2}" &&
       return
@@ -45,7 +50,7 @@ debian_unpack() (
   has apt-get && [ -r "$debian_keyring" ] && work=$(mktemp -d) || return
   trap 'rm -rf "$work"' EXIT
   chmod 755 "$work" # Under root, apt downloads as the user _apt.
-  echo "engram: unpacking ${*:2} from Debian 13 into $1 ..."
+  echo "engram: unpacking ${*:2} from Debian ${debian_release:-13} into $1 ..."
   debian_download "$work" "${@:2}" || return
   for package in "$work"/archives/*.deb; do
     dpkg-deb --extract "$package" "$1" || return
@@ -54,6 +59,15 @@ debian_unpack() (
     ln -sfn "$1$(readlink "$link")" "$link" || exit
   done
 )
+
+# debian_unpack_python PREFIX PACKAGE...: PREFIX becomes a PYTHONUSERBASE for the system's Python,
+# with these packages and the user's own.
+debian_unpack_python() {
+  local debian_release site
+  debian_release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release) && debian_unpack "$@" &&
+    site=$(PYTHONUSERBASE=$1 /usr/bin/python3 -m site --user-site) && mkdir -p "$site" || return
+  { echo "$1/usr/lib/python3/dist-packages" && /usr/bin/python3 -m site --user-site; } >"$site/debian.pth"
+}
 
 # debian_use_private_libc PREFIX PROGRAM...: links programs to the unpacked C library, because they
 # need glibc 2.38. Unlike LD_LIBRARY_PATH, this does not affect the processes that they start.

@@ -89,6 +89,13 @@ provide_java() {
     "set ENGRAM_JAVA to its bin/java, or $conda_hint"
 }
 
+# Prints flags with which javac needs a fifth less CPU time, unless the user has chosen a collector.
+maven_memory_flags() {
+  [[ "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" != *+Use*GC* ]] || return 0
+  echo -n "-XX:+UseParallelGC -XX:InitialRAMPercentage=6 -XX:MetaspaceSize=256m "
+  [ "$(uname -s)" != Linux ] || echo -n "-XX:+UseTransparentHugePages "
+}
+
 provide_maven() {
   # Maven's toolchain discovery reads variables named JAVA*_HOME.
   JAVA25_HOME=$(dirname "$(dirname "$(readlink -f "$("$find_java")")")")
@@ -96,7 +103,8 @@ provide_maven() {
   if [ -x "$JAVA25_HOME/bin/javac" ]; then
     # On this JDK Maven compiles in its own process, instead of starting javac for each module.
     export JAVA_HOME=$JAVA25_HOME
-    export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
+    MAVEN_OPTS=$(maven_memory_flags)${MAVEN_OPTS:-}
+    export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow $MAVEN_OPTS"
   fi
   has java || export JAVA_HOME=${JAVA_HOME:-$JAVA25_HOME}
   if has mvn || conda_use maven maven=3.9 openjdk=25; then
@@ -147,11 +155,20 @@ missing_packages() {
   done
 }
 
+# provide_python_packages PACKAGE...: makes Debian's packages visible to the system's Python. Unlike
+# PYTHONPATH, the user's site directory does not affect other versions of Python.
+provide_python_packages() {
+  install_once debian-python debian_unpack_python "$@" && export PYTHONUSERBASE=$tools/debian-python
+}
+
 provide_packages() {
   local missing
   read -r -a missing <<<"$(missing_packages | xargs)"
-  [ ${#missing[@]} -eq 0 ] || apt_install "${missing[@]}" ||
+  if [ ${#missing[@]} -gt 0 ] && ! apt_install "${missing[@]}"; then
     conda_use programs redis-server=7.2.5 openssl tk
+    read -r -a missing <<<"$(missing_packages | grep ^python3- | xargs)"
+    [ ${#missing[@]} -eq 0 ] || provide_python_packages "${missing[@]}"
+  fi
   read -r -a missing <<<"$(missing_packages | xargs)"
   [ ${#missing[@]} -eq 0 ] || setup_failed "the tests need system packages that could not be" \
     "installed; on Debian, run as root: apt-get install ${missing[*]}"
@@ -184,14 +201,7 @@ provide_node() {
 
 provide_linters() {
   local pinned=(ruff==0.16.9 mypy==2.3.0) prefix=$tools/linters
-  if ! conda_install linters "${pinned[@]}" shellcheck==0.11.0; then
-    has shellcheck || apt_install shellcheck
-    prefix=$tools/linters-venv
-    if ! has ruff || ! has mypy; then
-      python3 -c 'import ensurepip' 2>/dev/null || apt_install python3-venv
-      python3 -m venv "$prefix" && "$prefix/bin/pip" install -q "${pinned[@]}"
-    fi
-  fi
+  conda_install linters "${pinned[@]}" shellcheck==0.11.0 || has shellcheck || apt_install shellcheck
   has rubocop || apt_install rubocop || echo "rubocop is missing: Ruby files are not linted" >&2
   # The pinned linters take precedence on PATH; the Python that came with them must not.
   local linter
