@@ -43,11 +43,12 @@ class FirstUseIT {
   @Test
   void gitClone() throws IOException {
     BareAccount user = new BareAccount(directory);
-    Path clone = user.home().resolve("engram");
+    Path clone = user.home().resolve("my clone");
     Artifacts.run("git", "clone", "-q", "--depth=1", "file://" + Settings.root(), clone.toString());
     Artifacts.run("chown", "-R", "--reference=" + user.home(), clone.toString());
     // Installs and builds, which may take longer than the harness allows a command.
-    user.run("engram/engram", "up", "--help");
+    user.run("my clone/engram", "up", "--help");
+    user.run("my clone/.mvn/aot-cache");
 
     failOverAndRestore(user, clone.resolve("engram"));
   }
