@@ -39,7 +39,7 @@ record ProcessWatchdog(Duration interval, Duration idleLimit, Duration cpuLimit)
       if (idle.compareTo(idleLimit) > 0 || cpu.compareTo(cpuLimit) > 0) {
         tree.forEach(ProcessHandle::destroyForcibly);
         throw new IOException(
-            "%s is stuck: it was idle for %d s and has used %d s of CPU time"
+            "%s is stuck: it was idle for %s s and has used %s s of CPU time"
                 .formatted(name, idle.toSeconds(), cpu.toSeconds()));
       }
       if (samples % SAMPLES_PER_REPORT == 0) {

@@ -47,7 +47,7 @@ record Subprocess(String program, int exitCode, String output) {
       step = "";
     }
     System.err.printf(
-        "engram: waiting for %s ... %d s%s%n",
+        "engram: waiting for %s ... %s s%s%n",
         Path.of(program).getFileName(),
         Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
         step);
