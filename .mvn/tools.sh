@@ -232,5 +232,5 @@ provide_test_tools() {
   provide_linters
   provide_server ENGRAM_ORACLE redis-server 7.2.5 "replies are compared with the Redis on PATH"
   provide_server VALKEY_SERVER valkey-server 9.1.0 "the tests against Valkey are skipped"
-  provide_server REDIS8_SERVER redis-server 8.8.0 "its command names are not compared"
+  provide_server REDIS8_SERVER redis-server 8.8.0 "the tests of its commands and RDB files are skipped"
 }
