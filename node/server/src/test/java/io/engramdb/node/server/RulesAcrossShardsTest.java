@@ -316,6 +316,39 @@ class RulesAcrossShardsTest {
     }
   }
 
+  /** The function writes only while it runs in place, because a worker has other variables. */
+  @Test
+  void aScriptThatChangesAllOfAFullShardIsUndoneWithoutARebuild() throws Exception {
+    String library =
+        """
+        #!lua name=full
+        local armed
+        redis.register_function('arm', function() armed = true end)
+        redis.register_function('expire', function(_, other)
+          for i = 1, armed and 15000 or 0 do redis.call('expire', '{b}' .. i, 9999) end
+          return redis.call('exists', other[1])
+        end)
+        """;
+    client.send(request("FUNCTION", "LOAD", library));
+    assertEquals("$4|full|", client.reply());
+    String fill = "for i = ARGV[1], ARGV[1] + 499 do redis.call('set', '{b}' .. i, ARGV[2]) end";
+    for (int first = 1; first < 15_000; first += 500) {
+      check(client, "EVAL \"" + fill + "\" 1 b " + first + " " + "v".repeat(1000), "$-1|");
+    }
+    for (int i = 0; !client.ask("SETRANGE {b}large" + i + " 500000 x").startsWith("-OOM"); i++) {
+      assertTrue(i < 100, "the shard does not fill");
+    }
+    check(client, "DEL {b}large0 {b}large1 {b}large2; FCALL arm 1 b", ":3|$-1|");
+    // A rebuild would break the watch.
+    check(admin, "WATCH {b}watched", "+OK|");
+    check(client, "FCALL expire 1 b a", ":0|");
+    assertEquals("*1|:-1|", exec(admin, "TTL {b}1"));
+    checkContains(client, "INFO keyspace", "expires=0,");
+
+    check(client, "FCALL expire 1 b b", ":0|");
+    checkContains(client, "INFO keyspace", "expires=15000,");
+  }
+
   @Test
   void aValueKeepsItsLimits() throws Exception {
     try (var _ = configure(admin, "proto-max-bulk-len", "1mb")) {

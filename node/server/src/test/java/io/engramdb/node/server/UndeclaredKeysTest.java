@@ -198,34 +198,6 @@ class UndeclaredKeysTest {
   }
 
   @Test
-  void aScriptThatChangesAllOfAFullShardIsUndoneWithoutARebuild() throws Exception {
-    // As in LIBRARY, only the run in place writes.
-    String library =
-        "#!lua name=full\\n"
-            + "local armed redis.register_function('prime', function() armed = true end)"
-            + " redis.register_function('expire', function(_, other) if armed then for i = 1, 80000"
-            + " do redis.call('expire', '{b}' .. i, 9999) end end return redis.call('exists',"
-            + " other[1]) end)";
-    check(client, "FUNCTION LOAD \"" + library + "\"", "$4|full|");
-    String fill = "for i = ARGV[1], ARGV[1] + 4999 do redis.call('set', '{b}' .. i, ARGV[2]) end";
-    for (int first = 1; first < 80_000; first += 5000) {
-      check(client, eval(fill, "1 b " + first + " " + "v".repeat(1000)), "$-1|");
-    }
-    for (int i = 0; !client.ask("SETRANGE {b}large" + i + " 1000000 x").startsWith("-OOM"); i++) {
-      assertTrue(i < 100, "the shard does not fill");
-    }
-    check(client, "DEL {b}large0 {b}large1; FCALL prime 1 b", ":2|$-1|");
-    // A rebuild would break the watch.
-    check(other, "WATCH {b}watched", "+OK|");
-    check(client, "FCALL expire 1 b a", ":0|");
-    assertEquals("*1|:-1|", exec(other, "TTL {b}1"));
-    checkContains(client, "INFO keyspace", "expires=0,");
-
-    check(client, "FCALL expire 1 b b", ":0|");
-    checkContains(client, "INFO keyspace", "expires=80000,");
-  }
-
-  @Test
   void concurrentSchedulersMoveEachJobOnce() throws Exception {
     List<String> queues = List.of("a", "b", "c", "f");
     for (String queue : queues) {
