@@ -17,9 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A member with TLS gets no CPU in the middle of the self-tests of its start. */
 @Tag("long")
+@Isolated
 class SlowStartScenario {
   private static final Duration PAUSE = Duration.ofSeconds(22);
 

@@ -25,9 +25,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A stuck shard thread causes a failover. Nodes start without {@code up} to allow DEBUG SLEEP. */
 @Tag("long")
+@Isolated
 class StallScenario {
   private static final Duration LIMIT = Cluster.HEAL_LIMIT;
   private static final String RESIGNED = "transferring leadership";
