@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,12 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class CliScenario {
   @TempDir Path temp;
-
-  /** The first {@code up} after a build may say that it prepares quick starts. */
-  @BeforeAll
-  static void prepare() {
-    engram("up", "--port", "none");
-  }
 
   private static Command.Result engram(String... arguments) {
     List<String> all = new ArrayList<>(List.of(Settings.launcher().toString()));
