@@ -137,6 +137,7 @@ class ScriptUndoTest {
   /** The shortage is noticed at a random record of a loan, so in the middle of a change. */
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void aBatchWhoseLogDoesNotFitIsUndoneFromDisk(LargeValue kind, @TempDir Path directory) {
     AtomicInteger spools = lackMemoryForLogs(directory, Long.MAX_VALUE);
     RandomGenerator random = new SplittableRandom(kind.name().hashCode());
