@@ -55,7 +55,7 @@ class FeatureUpgradeScenario {
         Documents documents = new Documents(client);
         try (Worker writer = Worker.start("documents", 1, _ -> documents.add())) {
           documents.awaitMore(writer);
-          assertEquals(3, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
+          assertEquals(4, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
           documents.awaitMore(writer);
           writer.stop();
         }

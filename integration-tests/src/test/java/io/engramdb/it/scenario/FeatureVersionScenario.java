@@ -77,7 +77,7 @@ class FeatureVersionScenario {
       load.awaitWrites();
 
       cluster.useLauncher(current);
-      assertEquals(3, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
+      assertEquals(4, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
       for (String key : KEYS) {
         assertEquals(5, call(endpointPort, "TALLY.ADD", key, "0", "5").number());
       }

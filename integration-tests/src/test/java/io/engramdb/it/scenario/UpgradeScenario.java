@@ -55,7 +55,7 @@ class UpgradeScenario {
       ScalingScenario.awaitLine(upgrade, "[3/");
       upgrade.destroyForcibly().waitFor();
       assertTrue(cluster.attempt("status").out().contains("Unfinished operation: upgrade"));
-      assertEquals(3, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
+      assertEquals(4, cluster.json("upgrade --wait-seconds 60").get("featureVersion").asInt());
       assertTrue(old.stream().noneMatch(ProcessHandle::isAlive));
       assertEquals(0, cluster.json("upgrade").get("steps").size());
       assertEquals(description, Files.readString(temp.resolve("cluster/cluster.json")));
