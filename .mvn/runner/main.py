@@ -83,8 +83,8 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
 
     def lint(name: str, check: str) -> None:
         # The format of a file depends on no other, so the release's result still holds.
-        files = ["--since-release"] if options.ci and check == "format" else chosen.lint
-        if files is not None and not options.list and (check == "scripts" or build.wait()):
+        files = ["--since-release"] if options.ci and check == "format" else chosen.lint or []
+        if chosen.lint is not None and not options.list and (check == "scripts" or build.wait()):
             phases.run(f"lint: {name}", [".mvn/lint/check.py", check, *files], report)
 
     def suite_of(module: Module, tier: Tier) -> Suite:
