@@ -312,6 +312,18 @@
                   <outputFile>${project.build.directory}/test.classpath</outputFile>
                 </configuration>
               </execution>
+              <execution>
+                <!-- The runner waits for this step's line in the log. The previous step logs
+                     its own before it has closed the file. -->
+                <id>module-is-built</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <skip>true</skip>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

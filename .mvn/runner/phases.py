@@ -11,12 +11,12 @@ from functools import cache
 from pathlib import Path
 
 import processes
-from modules import LOGS, ROOT, Module, artifact
+from modules import LOGS, Module, all_modules, artifact
 from report import Report
 
-MAVEN_GOAL = re.compile(r"\[INFO\] --- .* @ (\S+) ---")
-# Maven writes this file after the module's classes, and after it has finished the modules below.
-CLASS_PATH = re.compile(r"\[INFO\] .* classpath file '(.*)/target/test\.classpath'")
+MAVEN_STEP = re.compile(r"\[INFO\] --- .*\((\S+)\) @ (\S+) ---")
+# This step follows a module's classes and class path, and all steps of the modules below it.
+LAST_STEP = "module-is-built"
 # The modules that the launcher builds unless their stamp is newer than their sources.
 LAUNCHED = [Path("node"), Path("deploy/control-plane"), Path("deploy/distribution")]
 
@@ -54,17 +54,18 @@ class Build:
         command = ["mvn", "-B", "-Pclass-paths", "-DskipTests", *self._options, "-pl", projects]
         started_at = time.time()
         child = processes.start([*command, "-am", "package"], stdout=subprocess.PIPE)
+        modules = {artifact(module.path): module for module in all_modules()}
         lines = []
         began: dict[str, float] = {}
         for line in child.stdout or []:
             lines.append(line)
-            if goal := MAVEN_GOAL.search(line):
-                began.setdefault(goal[1], time.monotonic())
-            elif written := CLASS_PATH.search(line):
-                path = Path(written[1]).resolve().relative_to(ROOT)
-                self._report.timed(f"build: {path}", began[artifact(path)], "ok")
+            if not (step := MAVEN_STEP.search(line)):
+                continue
+            began.setdefault(step[2], time.monotonic())
+            if step[1] == LAST_STEP and (module := modules.get(step[2])):
+                self._report.timed(f"build: {module.path}", began[step[2]], "ok")
                 with self._progress:
-                    self._built.add(Module(path))
+                    self._built.add(module)
                     self._progress.notify_all()
         (LOGS / "build.log").write_text("".join(lines))
         if processes.wait(child) != 0:
