@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import io.engramdb.it.harness.ClusterOptions;
 import io.engramdb.it.harness.Command;
+import io.engramdb.it.harness.ManagedCluster;
 import io.engramdb.it.harness.NodeProcess;
 import io.engramdb.it.harness.RespClient;
 import java.io.IOException;
@@ -56,6 +58,37 @@ class LastSnapshotScenario {
         RespClient client = restored.connectPrimary()) {
       client.call("SELECT", DATABASE).orFail();
       assertEquals("" + acknowledged, client.call("GET", "counter").text());
+    }
+  }
+
+  @Test
+  void aWriteAfterAnExpiredPauseIsInTheLastSnapshot() throws Exception {
+    String store = "file:" + temp.resolve("store");
+    try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
+      cluster.run("up --single-node --snapshot-store " + store + " --port " + cluster.port());
+      try (RespClient client = RespClient.connect(cluster.endpoint(), Cluster.HEAL_LIMIT)) {
+        // The command then needs a while to publish the snapshot.
+        assertEquals(20_000_001, client.call("SETRANGE", "large", "20000000", "x").number());
+        client.call("SET", "key", "before").orFail();
+        Process down = cluster.spawn("down --snapshot");
+        Await.until(
+            "the snapshot has begun",
+            Cluster.CLI_LIMIT,
+            () ->
+                !client.call("INFO", "persistence").text().contains("rdb_saves:0\r")
+                    || client.call("INFO", "persistence").text().contains("in_progress:1"));
+        NodeProcess.of(down).pause();
+        client.call("SET", "key", "after").orFail();
+        NodeProcess.of(down).resume();
+        assertTrue(down.waitFor(Cluster.UP_LIMIT.toSeconds(), TimeUnit.SECONDS));
+        String output = down.inputReader().readAllAsString();
+        assertEquals(0, down.exitValue(), output);
+        assertTrue(output.contains("the snapshot is repeated"), output);
+      }
+    }
+    try (Cluster restored = Cluster.start(ClusterOptions.plain().with("--restore", store));
+        RespClient client = restored.connectPrimary()) {
+      assertEquals("after", client.call("GET", "key").text());
     }
   }
 

@@ -204,6 +204,7 @@ public record SnapshotController(
     }
     SnapshotParts.clear(store);
     backup.accept(store);
+    SnapshotParts.deleteSuperseded(store);
     List<Snapshot.Part> parts =
         SnapshotParts.match(SnapshotParts.list(store, SnapshotSeries.MANUAL), topology);
     if (parts.isEmpty()) {

@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, copies and deletes the snapshots of single shards in a store. */
@@ -57,6 +59,18 @@ final class SnapshotParts {
     }
     found.sort(Comparator.comparing(Located::time));
     return found;
+  }
+
+  /** Keeps the newest manual snapshot of each folder. A final backup may have been repeated. */
+  static void deleteSuperseded(StoreUrl root) throws IOException {
+    Set<String> folders = new HashSet<>();
+    for (Located each : list(root, SnapshotSeries.MANUAL).reversed()) {
+      if (!folders.add(each.folder())) {
+        try (SnapshotStore store = open(root, each.folder())) {
+          store.delete(each.stored());
+        }
+      }
+    }
   }
 
   /** Returns a part for each shard, or none if the snapshots are not one of each shard. */

@@ -2,8 +2,10 @@ package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
+import io.engramdb.node.orchestration.PauseCoverage.Moment;
 import io.engramdb.node.replication.Replies;
 import io.engramdb.node.replication.ServerAddress;
+import io.engramdb.snapshot.time.RunningClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
@@ -24,7 +25,14 @@ public final class WritePause implements AutoCloseable {
   private static final int RENEW_MS = 5_000;
   private static final int POLL_MS = 5;
 
+  /** Outlasts a pause of the machine between the end of a backup and that of the members. */
+  private static final long HOLD_MS = Duration.ofDays(1).toMillis();
+
+  /** Long enough for an election. */
+  private static final Duration PRIMARY_LIMIT = Duration.ofSeconds(10);
+
   private final List<ServerAddress> nodes;
+  private final PauseCoverage coverage = new PauseCoverage();
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("write-pause").daemon().factory());
@@ -42,7 +50,37 @@ public final class WritePause implements AutoCloseable {
   }
 
   private void renew() {
-    sendToAll("CLIENT", "PAUSE", Integer.toString(PAUSE_MS), "WRITE");
+    extend(PAUSE_MS);
+  }
+
+  /** Makes the pause last without renewals. */
+  void hold() {
+    extend(HOLD_MS);
+  }
+
+  /** Returns to the short pause after {@link #hold}. Writes may pass in between. */
+  synchronized void restart() {
+    sendToAll("CLIENT", "UNPAUSE");
+    coverage.clear();
+    renew();
+  }
+
+  /** Returns whether a node may have accepted writes between the renewals since the last call. */
+  boolean takeGap() {
+    return coverage.takeGap();
+  }
+
+  private synchronized void extend(long ms) {
+    for (ServerAddress node : nodes) {
+      try (MemberClient client = new MemberClient(node, TIMEOUT)) {
+        Moment sent = Moment.now();
+        client.call("CLIENT", "PAUSE", Long.toString(ms), "WRITE");
+        String runId = client.info("server").getOrDefault("run_id", "");
+        coverage.renewed(node, runId, Moment.now(), sent.plus(ms));
+      } catch (AdminException away) {
+        // Its next answer shows whether its pause has lasted.
+      }
+    }
   }
 
   private void sendToAll(String... command) {
@@ -63,9 +101,9 @@ public final class WritePause implements AutoCloseable {
 
   /** Waits until one shard has committed its writes from before the pause. Returns their index. */
   public static long awaitCommit(List<ServerAddress> nodes) {
-    long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MS);
+    long startNs = RunningClock.nanoTime();
     boolean leads = true;
-    while (leads && System.nanoTime() < endNs) {
+    while (RunningClock.since(startNs).toMillis() < (leads ? PAUSE_MS : PRIMARY_LIMIT.toMillis())) {
       leads = false;
       for (Map<String, String> each : askAll(nodes, client -> client.info("raft"))) {
         if (each.getOrDefault("raft_state", "").equals("leading")) {
@@ -77,7 +115,7 @@ public final class WritePause implements AutoCloseable {
           }
         }
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+      Poll.pause(Duration.ofMillis(leads ? POLL_MS : 20 * POLL_MS));
     }
     throw new AdminException(
         Reason.OPERATION_FAILED,

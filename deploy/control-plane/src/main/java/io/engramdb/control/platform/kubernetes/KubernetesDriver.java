@@ -10,6 +10,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.ClusterBackup;
 import io.engramdb.node.orchestration.ClusterConnection;
 import io.engramdb.node.orchestration.Failover;
+import io.engramdb.node.orchestration.FinalBackup;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.WritePause;
@@ -294,9 +295,8 @@ final class KubernetesDriver implements ClusterDriver {
             .map(shard -> shard.dataNodes().stream().map(this::address).toList())
             .toList();
     // The pause lasts until all pods have ended: a write in between would be in no snapshot.
-    try (WritePause _ = WritePause.begin(shards.stream().flatMap(List::stream).toList())) {
-      shards.forEach(WritePause::awaitCommit);
-      backup(store);
+    try (WritePause pause = WritePause.begin(shards.stream().flatMap(List::stream).toList())) {
+      FinalBackup.take(pause, shards, progress, () -> backup(store));
       stop();
     }
   }

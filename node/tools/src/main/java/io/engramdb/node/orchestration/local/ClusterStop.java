@@ -3,6 +3,7 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.ClusterBackup;
+import io.engramdb.node.orchestration.FinalBackup;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.TransactionPause;
 import io.engramdb.node.orchestration.WritePause;
@@ -25,9 +26,23 @@ record ClusterStop(ClusterDirectory files, ClusterFile cluster, Progress progres
   LocalCluster.Stopped withSnapshot(
       @Nullable StoreUrl store, Duration snapshotLimit, Duration limit) {
     // The pause lasts until all have stopped: a write in between would be in no snapshot.
-    try (WritePause _ = WritePause.begin(dataNodes(cluster.members()))) {
-      snapshot(store == null ? cluster.settings().store() : store, snapshotLimit);
-      return run(limit);
+    try (WritePause pause = WritePause.begin(dataNodes(cluster.members()))) {
+      try {
+        FinalBackup.take(
+            pause,
+            cluster.currentShards().stream()
+                .map(each -> dataNodes(cluster.membersOf(each)))
+                .toList(),
+            progress,
+            () -> {
+              snapshot(store == null ? cluster.settings().store() : store, snapshotLimit);
+              archive(limit);
+            });
+      } catch (AdminException e) {
+        throw new AdminException(e.reason(), "no snapshot, so nothing was stopped", e);
+      }
+      files.setStopped(true);
+      return endProcesses(limit);
     }
   }
 
@@ -40,42 +55,49 @@ record ClusterStop(ClusterDirectory files, ClusterFile cluster, Progress progres
 
   private void snapshot(@Nullable StoreUrl store, Duration limit) {
     LocalAccess access = new LocalAccess(files);
-    try {
-      // A prepared transaction ends despite the pause, and must not do so between two snapshots.
-      if (store == null && !TransactionPause.awaitOpenOnes(access, TRANSACTION_LIMIT)) {
-        throw new AdminException(Reason.BUSY, "a transaction across shards has not ended");
-      }
-      for (ShardEntry shard : cluster.currentShards()) {
-        long index = WritePause.awaitCommit(dataNodes(cluster.membersOf(shard)));
-        if (store == null) {
-          ClusterSnapshot snapshot =
-              access.snapshotOf(ClusterBackup.requireSource(access.observe().shard(shard.id())));
-          snapshot.make(index, limit);
-          progress.message("the snapshot is in " + snapshot.directory());
-        }
-      }
-      if (store != null) {
-        new ClusterBackup(access, limit, progress)
-            .run(store)
-            .forEach(
-                stored -> progress.message(stored.snapshot().path() + " is in " + stored.store()));
-      }
-    } catch (AdminException e) {
-      throw new AdminException(e.reason(), "no snapshot, so nothing was stopped", e);
+    // A prepared transaction ends despite the pause, and must not do so between two snapshots.
+    if (store == null && !TransactionPause.awaitOpenOnes(access, TRANSACTION_LIMIT)) {
+      throw new AdminException(Reason.BUSY, "a transaction across shards has not ended");
+    }
+    if (store != null) {
+      new ClusterBackup(access, limit, progress)
+          .run(store)
+          .forEach(
+              stored -> progress.message(stored.snapshot().path() + " is in " + stored.store()));
+      return;
+    }
+    for (ShardEntry shard : cluster.currentShards()) {
+      long index = WritePause.awaitCommit(dataNodes(cluster.membersOf(shard)));
+      ClusterSnapshot snapshot =
+          access.snapshotOf(ClusterBackup.requireSource(access.observe().shard(shard.id())));
+      snapshot.make(index, limit);
+      progress.message("the snapshot is in " + snapshot.directory());
     }
   }
 
   LocalCluster.Stopped run(Duration limit) {
     files.setStopped(true);
-    Map<String, ProcessHandle> running = new Processes(files, cluster, progress).running();
+    archive(limit);
+    return endProcesses(limit);
+  }
+
+  private Map<String, ProcessHandle> running() {
+    return new Processes(files, cluster, progress).running();
+  }
+
+  /** Needs a quorum. Each node archives any later writes as it stops. */
+  private void archive(Duration limit) {
     try {
-      // While there is still a quorum. Each node archives any later writes as it stops.
-      if (!running.isEmpty() && ClusterArchiver.isEnabled(cluster)) {
+      if (ClusterArchiver.isEnabled(cluster) && !running().isEmpty()) {
         ClusterArchiver.archive(files, cluster, limit);
       }
     } catch (AdminException e) {
       progress.message("warning: " + e.getMessage());
     }
+  }
+
+  private LocalCluster.Stopped endProcesses(Duration limit) {
+    Map<String, ProcessHandle> running = running();
     running.values().forEach(ProcessHandle::destroy);
     List<String> stopped = new ArrayList<>();
     List<String> killed = new ArrayList<>();
