@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out the operations of one cluster, and heals it between them. */
 final class ClusterController {
+  /** With the worker's backoff, these attempts outlast a failover of a restore's source. */
+  private static final int MAX_CREATION_ATTEMPTS = 8;
+
   private final ClusterJobs.Services services;
   private final Resources resources;
   private final ClusterHandle handle;
@@ -29,6 +32,7 @@ final class ClusterController {
   private final TopologyWatcher watcher;
   private final PolicyWriter policy;
   private final Instant started;
+  private int creationAttempts;
 
   ClusterController(ClusterJobs.Services services, Cluster cluster) {
     this.services = services;
@@ -140,15 +144,18 @@ final class ClusterController {
 
   private void create(Cluster cluster, Operation.Create create)
       throws IOException, InterruptedException {
+    boolean exists = driver.exists();
     try {
-      if (!driver.exists()) {
+      if (!exists) {
+        creationAttempts++;
         services.restores().create(cluster, create.source());
       }
       services.handles().refresh(cluster); // Names the nodes for the progress.
       driver.start();
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       Failures.rethrowIfStopped();
-      if (Failures.isTransient(e) && driver.exists()) {
+      if (Failures.isTransient(e)
+          && (creationAttempts < MAX_CREATION_ATTEMPTS || driver.exists())) {
         throw e;
       }
       driver.stop();

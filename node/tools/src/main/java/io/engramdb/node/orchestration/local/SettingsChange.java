@@ -6,11 +6,10 @@ import io.engramdb.node.base.DataCapacity;
 import io.engramdb.node.orchestration.Advice;
 import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedShard;
-import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.Preview;
+import io.engramdb.node.orchestration.PrimaryWait;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -18,9 +17,6 @@ import java.util.stream.IntStream;
 /** A checked change of the desired settings, and the steps that it will take. */
 record SettingsChange(
     ClusterFile before, ClusterFile after, Operation operation, List<Step> steps) {
-
-  /** Long enough for a failover. */
-  private static final Duration PRIMARY_WAIT = Duration.ofSeconds(10);
 
   static SettingsChange check(ClusterDirectory files, ClusterSettings desired, Progress progress) {
     ClusterFile before = files.read();
@@ -44,11 +40,10 @@ record SettingsChange(
             || HeapSize.bytes(desired.heap()) < HeapSize.bytes(before.settings().heap());
     LocalAccess access = new LocalAccess(files);
     ObservedCluster observed =
-        Poll.value(
-            measures && !processes.running().isEmpty() ? PRIMARY_WAIT : Duration.ZERO,
-            access::observe,
-            SettingsChange::hasPrimaries);
-    if (measures && !hasPrimaries(observed)) {
+        measures && !processes.running().isEmpty()
+            ? PrimaryWait.await(access, new LocalProvisioner(files, progress)::cpuTime, progress)
+            : access.observe();
+    if (measures && !PrimaryWait.hasPrimaries(observed)) {
       throw new AdminException(
           Reason.UNAVAILABLE,
           "cannot check that the data fits while a shard has no primary"
@@ -75,10 +70,6 @@ record SettingsChange(
       preview.requireCapacity(capacity, access);
     }
     return new SettingsChange(before, after, operation, preview.steps());
-  }
-
-  private static boolean hasPrimaries(ObservedCluster cluster) {
-    return cluster.shards().stream().allMatch(shard -> shard.primary().isPresent());
   }
 
   /** Members restart one at a time, so none can take over a port from another. */
