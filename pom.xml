@@ -130,8 +130,8 @@
     <test.forks>2</test.forks>
     <test.jit.flags/>
     <!-- For the unit tier, and for JVMs that only drive a cluster of processes. They end before
-         the optimizing compiler has repaid its CPU time. -->
-    <test.short.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.short.flags>
+         the optimizing compiler has repaid its CPU time. The sizes avoid full collections. -->
+    <test.short.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:NewSize=256m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</test.short.flags>
   </properties>
 
   <dependencyManagement>

@@ -48,7 +48,7 @@ JAVAC_FLAGS = [
     for package in packages
 ]
 # javac starts with 8 MB, and grows only by full collections.
-JAVAC_MEMORY = ["-J-Xms768m", "-J-XX:MetaspaceSize=256m"]
+JAVAC_MEMORY = ["-J-Xms768m", "-J-XX:MetaspaceSize=256m", "-J-XX:ReservedCodeCacheSize=240m"]
 # The result of new code must not depend on the host's locale, charset or time zone.
 HOST_CHECKS = [
     "DefaultLocale",

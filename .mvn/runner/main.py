@@ -104,12 +104,16 @@ def execute(chosen: Selection, options: argparse.Namespace, report: Report) -> l
     ]
     early = partial(run_during_build, build, [suite for suite in suites if suite.tier == UNIT])
     first: list[Job] = [build.run, partial(lint, "scripts", "scripts"), *[early] * (threads - 1)]
+    if chosen.lint is not None and not options.list and any(s.starts_processes for s in suites):
+        # Otherwise every thread could come to wait for it, in a suite that starts processes.
+        first.append(lambda: phases.make_aot_cache(report) if build.wait() else None)
     first += [partial(lint, "Java", "built"), partial(lint, "format", "format")]
     # The largest first, so that the run does not end with one long job.
     suites.sort(key=lambda each: (chosen.tiers.index(each.tier), -len(each.module.test_sources())))
     short = [suite for suite in suites if suite.tier.name != "long"]
-    # Clusters of processes run beside the linters, which have no time limits.
-    short.sort(key=lambda suite: not suite.starts_processes)
+    # Clusters of processes run beside the linters, which have no time limits. The few smoke tests
+    # follow, because a second JVM can share only a suite of many classes.
+    short.sort(key=lambda suite: (not suite.starts_processes, suite.tier != SMOKE))
     run_suites(first, short, threads, report)
     # Long tests fill heaps, disks and all CPUs, and some use fixed names of the machine.
     long = [suite for suite in suites if suite.tier.name == "long"]

@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,7 +76,7 @@ class RocksColdStoreTest {
 
   private static byte[] record(long id, int length) {
     byte[] record = new byte[length];
-    new Random(id).nextBytes(record);
+    new SplittableRandom(id).nextBytes(record);
     return record;
   }
 
