@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.Keyspaces.SlotFunction;
@@ -690,6 +691,20 @@ public final class Keyspace {
       keys.charge(entry);
       indexFields(entry);
     };
+  }
+
+  /**
+   * Lets the values of these fields of a resident hash be shared; see {@link
+   * HashValue#isolateValue}. This is no edit. With a flash tier, nobody may keep them anyway.
+   */
+  public void isolateFields(Entry entry, List<Bytes> names) {
+    if (keys.cold == null && entry.object() instanceof HashValue hash) {
+      long bytesBefore = hash.sizeBytes();
+      names.forEach(name -> hash.isolateValue(ByteRange.of(name.array())));
+      if (!edited.contains(entry)) {
+        keys.objectBytes += hash.sizeBytes() - bytesBefore;
+      }
+    }
   }
 
   /** Announces that a command has written what was there already; nothing changes. */

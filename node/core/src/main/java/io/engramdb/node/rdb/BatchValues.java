@@ -21,14 +21,18 @@ final class BatchValues {
   static Value of(KeyBatch batch, int key, ValueLimits limits) throws RdbRefusal {
     int from = batch.contentOffset(key);
     int end = batch.contentEnd(key);
-    return switch (batch.kind(key)) {
-      case STRING -> StringValue.owning(new ByteRange(batch.array(), from, end - from).copy());
-      case LIST -> list(batch, from, end, limits);
-      case SET -> set(batch, from, end, limits);
-      case SORTED_SET -> sortedSet(batch, from, end, limits);
-      case HASH -> hash(batch, key, limits);
-      case STREAM, MODULE -> throw new IllegalArgumentException("a batch with " + batch.kind(key));
-    };
+    Value value =
+        switch (batch.kind(key)) {
+          case STRING -> StringValue.owning(new ByteRange(batch.array(), from, end - from).copy());
+          case LIST -> list(batch, from, end, limits);
+          case SET -> set(batch, from, end, limits);
+          case SORTED_SET -> sortedSet(batch, from, end, limits);
+          case HASH -> hash(batch, key, limits);
+          case STREAM, MODULE ->
+              throw new IllegalArgumentException("a batch with " + batch.kind(key));
+        };
+    value.shrinkToFit();
+    return value;
   }
 
   private static ByteRange text(KeyBatch batch, int at) {

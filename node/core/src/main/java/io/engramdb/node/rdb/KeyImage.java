@@ -1,5 +1,8 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.engine.value.Element;
+import io.engramdb.node.engine.value.ElementImage;
+import io.engramdb.node.engine.value.ElementImages;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.ModuleValue;
@@ -8,18 +11,17 @@ import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import java.io.IOException;
-import java.util.function.BooleanSupplier;
 
 /**
  * A large key as it was at one moment: made on the shard's thread, said by another one while
  * commands go on changing the key.
  *
- * <p>Members and fields of a table are arrays that nobody changes, so an image is a list of them, a
- * tenth of the work of encoding them. A hash does change values in place; it does not while an
- * image is read. Lists and streams share their blocks with an image until one of them changes. Of a
+ * <p>A large hash, set or sorted set has an {@link ElementImage}, which copies only the elements
+ * that change. Lists and streams share their blocks with an image until one of them changes. Of a
  * string there is only the array: {@link io.engramdb.node.engine.Keyspaces#keepString} keeps it as
  * it is. A module value has a {@link ModuleImage}.
  */
@@ -32,19 +34,17 @@ public interface KeyImage {
   /**
    * The key as it is now.
    *
-   * @param isNeeded whether the image may still be said, asked on the shard's thread
+   * @param images must be closed once the image will not be said
    */
-  static KeyImage of(RdbKey key, Value value, BooleanSupplier isNeeded) {
+  static KeyImage of(RdbKey key, Value value, ElementImages images) {
     return switch (value) {
-      case HashValue hash -> ofHash(key, hash, isNeeded);
-      case SetValue set -> ofSet(key, set);
-      case SortedSetValue set -> ofSortedSet(key, set);
+      case HashValue _, SetValue _, SortedSetValue _ -> {
+        ElementImage image = images.take(value);
+        yield image == null ? ofCopy(key, value) : ofElements(key, value, image);
+      }
       case StringValue string -> ofString(key, string.array(), string.length());
       case ModuleValue module -> new ModuleImage(key, module);
-      case ListValue _, StreamValue _ -> {
-        Value copy = value.copy();
-        yield to -> ValueToRdb.say(key, copy, to);
-      }
+      case ListValue _, StreamValue _ -> ofCopy(key, value);
     };
   }
 
@@ -52,61 +52,31 @@ public interface KeyImage {
     return to -> to.string(key, ValueToRdb.bytes(array, 0, length));
   }
 
-  private static KeyImage ofHash(RdbKey key, HashValue hash, BooleanSupplier isNeeded) {
-    int count = hash.fullSize();
-    boolean expires = hash.hasExpiringFields();
-    byte[][] names = new byte[count][];
-    byte[][] values = new byte[count][];
-    long[] expireAtMs = new long[expires ? count : 0];
-    int[] next = {0};
-    hash.keepValuesWhile(isNeeded);
-    hash.visitAll(
-        (name, value, timeMs) -> {
-          int at = next[0]++;
-          names[at] = ValueToRdb.bytes(name);
-          values[at] = ValueToRdb.bytes(value);
-          if (expires) {
-            expireAtMs[at] = timeMs == HashValue.NO_EXPIRY ? RdbKey.NO_EXPIRY : timeMs;
-          }
-        });
+  private static KeyImage ofCopy(RdbKey key, Value value) {
+    Value copy = value.copy();
+    return to -> ValueToRdb.say(key, copy, to);
+  }
+
+  private static KeyImage ofElements(RdbKey key, Value value, ElementImage image) {
+    ValueType type = value.type();
+    boolean expires = value instanceof HashValue hash && hash.hasExpiringFields();
     return to -> {
-      to.beginHash(key, count, expires);
-      for (int i = 0; i < count; i++) {
-        to.field(names[i], values[i], expires ? expireAtMs[i] : RdbKey.NO_EXPIRY);
+      if (type == ValueType.HASH) {
+        to.beginHash(key, image.size(), expires);
+        image.read(field -> to.field(field.name(), field.value(), expiryOf(field)));
+      } else if (type == ValueType.SET) {
+        to.beginSet(key, image.size());
+        image.read(member -> to.member(member.name()));
+      } else {
+        to.beginSortedSet(key, image.size());
+        image.read(member -> to.scoredMember(member.name(), member.score()));
       }
       to.endKey();
+      image.close();
     };
   }
 
-  private static KeyImage ofSet(RdbKey key, SetValue set) {
-    byte[][] members = new byte[set.size()][];
-    int[] next = {0};
-    set.forEach(ValueToRdb.elements(member -> members[next[0]++] = member));
-    return to -> {
-      to.beginSet(key, members.length);
-      for (byte[] member : members) {
-        to.member(member);
-      }
-      to.endKey();
-    };
-  }
-
-  private static KeyImage ofSortedSet(RdbKey key, SortedSetValue set) {
-    byte[][] members = new byte[set.size()][];
-    double[] scores = new double[members.length];
-    int[] next = {0};
-    set.forEach(
-        (array, offset, length, score) -> {
-          members[next[0]] = ValueToRdb.bytes(array, offset, length);
-          scores[next[0]++] = score;
-          return true;
-        });
-    return to -> {
-      to.beginSortedSet(key, members.length);
-      for (int i = 0; i < members.length; i++) {
-        to.scoredMember(members[i], scores[i]);
-      }
-      to.endKey();
-    };
+  private static long expiryOf(Element field) {
+    return field.expireAtMs() == HashValue.NO_EXPIRY ? RdbKey.NO_EXPIRY : field.expireAtMs();
   }
 }

@@ -306,6 +306,7 @@ public abstract class ValueLoader implements RdbVisitor {
     if (complete == null) {
       throw new IllegalStateException("the end of a key that did not begin");
     }
+    complete.shrinkToFit();
     loaded(database, name, complete, expireAtMs, idleSeconds);
   }
 }

@@ -112,6 +112,17 @@ class MemoryAccountTest {
     return hash;
   }
 
+  private HashValue overwritten(HashValue hash) {
+    for (int i = hash.size() - 1; i >= 0; i--) {
+      if (i % 3 == 0) {
+        hash.remove(range("field-" + i));
+      } else {
+        hash.put(range("field-" + i), range("v".repeat(i % 300)), limits);
+      }
+    }
+    return hash;
+  }
+
   private HashValue expiringHash(int fields) {
     HashValue hash = hash(fields, 10);
     for (int i = 0; i < fields; i++) {
@@ -223,6 +234,8 @@ class MemoryAccountTest {
     isAccounted("hashes of 300 fields", 500, false, i -> hash(300, 10));
     isAccounted("hashes of 5 fields that expire", 20_000, false, i -> expiringHash(5));
     isAccounted("a hash of 50,000 fields that expire", 1, false, i -> expiringHash(50_000));
+    isAccounted("hashes of 3 long values", 20_000, false, i -> hash(3, i % 2 == 0 ? 100 : 300));
+    isAccounted("hashes with changed values", 200, false, i -> overwritten(hash(600, 100)));
     isAccounted("a hash of 200,000 fields", 1, false, i -> hash(200_000, 10));
   }
 
@@ -236,6 +249,7 @@ class MemoryAccountTest {
   @Test
   void sortedSetsAreAccounted() {
     isAccounted("sorted sets of 10 members", 40_000, false, i -> sortedSet(10));
+    isAccounted("sorted sets of 200 members", 2000, false, i -> sortedSet(200));
     isAccounted("a sorted set of 200,000 members", 1, false, i -> sortedSet(200_000));
   }
 

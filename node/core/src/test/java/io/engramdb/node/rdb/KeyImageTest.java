@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.ElementImages;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.SetValue;
@@ -31,7 +32,7 @@ class KeyImageTest {
 
   private final long seed = Seeds.orRandom();
   private final SplittableRandom random = new SplittableRandom(seed);
-  private boolean needed = true;
+  private final ElementImages images = new ElementImages();
 
   /** One of the names that the elements have, or mostly have. */
   private ByteRange name() {
@@ -42,6 +43,11 @@ class KeyImageTest {
   private ByteRange text() {
     return ByteRange.of(
         Integer.toString(100 + random.nextInt(9_900)).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Too long to lie in a block. */
+  private static ByteRange longText(char letter) {
+    return ByteRange.of(String.valueOf(letter).repeat(1000).getBytes(StandardCharsets.US_ASCII));
   }
 
   /** The only field of an entry, and its value. */
@@ -69,7 +75,7 @@ class KeyImageTest {
       change.accept(value, i);
     }
     String before = digest(to -> ValueToRdb.say(KEY, value, to));
-    KeyImage image = KeyImage.of(KEY, value, () -> needed);
+    KeyImage image = KeyImage.of(KEY, value, images);
     for (int i = 0; i < ELEMENTS; i++) {
       change.accept(value, i);
     }
@@ -111,14 +117,14 @@ class KeyImageTest {
       hash.put(name(), text(), LIMITS);
     }
     ByteRange name = ByteRange.of(new byte[] {'x'});
-    hash.put(name, ByteRange.of(new byte[] {'1'}), LIMITS);
-    KeyImage.of(KEY, hash, () -> needed);
+    hash.put(name, longText('1'), LIMITS);
+    KeyImage.of(KEY, hash, images);
     byte[] imaged = hash.get(name).array();
-    hash.put(name, ByteRange.of(new byte[] {'2'}), LIMITS);
+    hash.put(name, longText('2'), LIMITS);
     assertEquals('1', imaged[0]);
-    needed = false;
+    images.close();
     byte[] own = hash.get(name).array();
-    hash.put(name, ByteRange.of(new byte[] {'3'}), LIMITS);
+    hash.put(name, longText('3'), LIMITS);
     assertEquals('3', own[0]);
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.EvictionPolicy;
+import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.TierStats;
 import io.engramdb.node.search.live.IndexStatus;
 import io.engramdb.node.search.model.Field;
@@ -138,9 +139,13 @@ class SearchResourcesTest {
   void anIndexCountsAsDataUntilItIsDropped() {
     search.start();
     writeTexts(1, 300, 20);
-    long keyBytes = usedBytes();
+    long unindexedBytes = usedBytes();
     search.define(SearchWorld.SCHEMA);
     assertEquals(300, search.rows(primary).size());
+    // Each text moves to an array that its hash and the index share.
+    long keyBytes = primary.shard().keyspaces().totalBytes();
+    assertEquals(300 * 36, keyBytes - unindexedBytes, 300 * 16);
+    KeyspaceValidator.validate(primary.shard().keyspaces());
     search.await(() -> usedBytes() == keyBytes + search.gauges(primary).heapBytes());
     primary.shard().limitMemory(keyBytes + 1000);
     assertTrue(search.call("HSET", "d:0", "n", "1").startsWith("-OOM"));

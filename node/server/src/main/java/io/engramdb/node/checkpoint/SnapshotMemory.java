@@ -2,6 +2,7 @@ package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.engine.value.ElementImages;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.ModuleValue;
@@ -20,8 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * all the data that have been released since the snapshot began. Shard thread, except where noted.
  */
 final class SnapshotMemory {
-  /** The references, and the score or expiry time, that an image keeps for an element. */
-  private static final int IMAGE_ELEMENT_BYTES = 12;
+  final ElementImages elementImages = new ElementImages();
 
   private final CommandMemory memory;
   private final long releasedAtStart;
@@ -44,12 +44,10 @@ final class SnapshotMemory {
     return memory.grownBytes() - memory.budget().usedBytes(Use.DATA);
   }
 
-  /** What taking an image of this value allocates. */
+  /** What an image of this value holds of its own. */
   static long indexBytes(Value value) {
     return switch (value) {
-      case HashValue hash -> (long) IMAGE_ELEMENT_BYTES * hash.fullSize();
-      case SetValue set -> (long) Integer.BYTES * set.size();
-      case SortedSetValue set -> (long) IMAGE_ELEMENT_BYTES * set.size();
+      case HashValue _, SetValue _, SortedSetValue _ -> ElementImages.fixedBytes(value);
       case StringValue _, ListValue _, StreamValue _, ModuleValue _ -> 0;
     };
   }
@@ -72,6 +70,7 @@ final class SnapshotMemory {
 
   /** All images are written or dropped; any thread. */
   void imagesReleased() {
+    elementImages.close();
     imagedBytes.set(0);
     indexBytes.set(0);
   }
@@ -89,6 +88,9 @@ final class SnapshotMemory {
 
   /** What only the images keep alive. */
   long retainedBytes() {
-    return indexBytes.get() + Math.clamp(releasedBytes() - releasedAtStart, 0, imagedBytes.get());
+    long sharedBytes = Math.max(0, imagedBytes.get() + elementImages.growthBytes());
+    return indexBytes.get()
+        + elementImages.savedBytes()
+        + Math.clamp(releasedBytes() - releasedAtStart, 0, sharedBytes);
   }
 }

@@ -138,7 +138,7 @@ final class SnapshotRun {
   /** Bytes of values that may still be in memory twice. */
   private long imageBytesLeft;
 
-  /** Whether images may still be written. An object of its own: hashes keep it for long. */
+  /** Whether images may still be written. */
   private final AtomicBoolean needsImages = new AtomicBoolean(true);
 
   /** The states that change at commit, as of the snapshot's index; null until that commits. */
@@ -318,7 +318,7 @@ final class SnapshotRun {
       Value copy = module.copy();
       return to -> ValueToRdb.say(key, copy, to);
     }
-    KeyImage image = KeyImage.of(key, value, needsImages::get);
+    KeyImage image = KeyImage.of(key, value, held.elementImages);
     if (value instanceof ModuleValue module && image instanceof ModuleImage shared) {
       long valueBytes = module.sizeBytes();
       keyspaces.modules().share(module, () -> detach(shared, valueBytes));
@@ -549,6 +549,7 @@ final class SnapshotRun {
   /** Removes what was written. */
   void discard() {
     needsImages.set(false);
+    held.elementImages.close();
     cold.releaseLarge();
     stream.abort();
   }

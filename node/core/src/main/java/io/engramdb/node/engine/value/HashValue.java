@@ -1,19 +1,16 @@
 package io.engramdb.node.engine.value;
 
+import static io.engramdb.node.engine.value.ElementTable.NONE;
+
 import io.engramdb.node.base.Invariant;
-import io.engramdb.node.engine.dict.DictNode;
-import io.engramdb.node.engine.dict.Dictionary;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash: {@link PackedFields} while it is small and no field expires, a {@link FieldTable} from
+ * A hash: {@link PackedFields} while it is small and no field expires, a {@link LargeHash} from
  * then on (never back, as in Redis).
  *
  * <p>Fields whose time has passed are there until they are removed, and shown or hidden as the
@@ -30,16 +27,16 @@ public final class HashValue extends Value implements Lendable {
   /** The expiry of a field that is not there. */
   public static final long NO_FIELD = -2;
 
-  private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 8;
+  /** The shortest value that {@link #isolateValue} moves. A copy of a shorter one costs little. */
+  public static final int MIN_SHARED_BYTES = 65;
 
-  /** A sample of more than one part in this many of a table is taken by walking it. */
-  private static final int SPARSE_SAMPLE_DIVISOR = 3;
+  private static final long OWN_BYTES = ObjectSize.of(1, Integer.BYTES);
 
   /** Fields drawn until one is shown, before all are walked for it. */
   private static final int MAX_DRAWS = 100;
 
   /**
-   * Either a {@code byte[]} of {@link PackedFields} or a {@link FieldTable}: a field for each would
+   * Either a {@code byte[]} of {@link PackedFields} or a {@link LargeHash}: a field for each would
    * cost eight bytes a hash.
    */
   private Object fields = PackedFields.EMPTY;
@@ -49,8 +46,8 @@ public final class HashValue extends Value implements Lendable {
 
   /** Number of fields that are shown. */
   public int size() {
-    return fields instanceof FieldTable table && table.hidesAny()
-        ? count - table.hiddenCount()
+    return fields instanceof LargeHash large && large.hidesAny()
+        ? count - large.hiddenCount()
         : count;
   }
 
@@ -65,14 +62,14 @@ public final class HashValue extends Value implements Lendable {
       int valueAt = PackedFields.findValue(packed, name);
       return valueAt < 0 ? null : PackedText.at(packed, valueAt);
     }
-    HashField field = shown(name);
-    return field == null ? null : ByteRange.of(field.value);
+    int id = shown(name);
+    return id == NONE ? null : large().value(id);
   }
 
-  private @Nullable HashField shown(ByteRange name) {
-    FieldTable table = table();
-    HashField field = table.find(name);
-    return field == null || table.hides(field) ? null : field;
+  private int shown(ByteRange name) {
+    LargeHash large = large();
+    int id = large.table.find(name);
+    return id == NONE || large.hides(id) ? NONE : id;
   }
 
   public boolean contains(ByteRange name) {
@@ -114,21 +111,22 @@ public final class HashValue extends Value implements Lendable {
       }
       unpack(packed);
     }
-    FieldTable table = table();
-    HashField field = table.find(name);
-    if (field == null) {
-      table.add(name, value);
+    LargeHash large = large();
+    int hash = ElementTable.hashOf(name);
+    int id = large.table.find(hash, name.array(), name.offset(), name.length());
+    if (id == NONE) {
+      large.add(hash, name, value);
       count++;
     } else {
-      table.setValue(field, value);
+      large.setValue(id, value);
       if (!keepsExpiry) {
-        table.persist(field);
+        large.setExpiry(id, NO_EXPIRY);
       }
     }
-    table.small &=
+    large.small &=
         count <= limits.hashPackedEntries
             && Math.max(name.length(), value.length()) <= limits.hashPackedValueBytes;
-    return field == null;
+    return id == NONE;
   }
 
   private static boolean fits(byte[] packed, ByteRange name, ByteRange value, ValueLimits limits) {
@@ -163,11 +161,11 @@ public final class HashValue extends Value implements Lendable {
       }
       fields = PackedFields.remove(packed, name, valueAt);
     } else {
-      HashField field = shown(name);
-      if (field == null) {
+      int id = shown(name);
+      if (id == NONE) {
         return false;
       }
-      table().remove(field);
+      large().remove(id);
     }
     count--;
     return true;
@@ -178,7 +176,9 @@ public final class HashValue extends Value implements Lendable {
     if (fields instanceof byte[] packed) {
       PackedFields.forEach(packed, visitor);
     } else {
-      table().fields.forEach(field -> visitShown(field, visitor));
+      for (int id = 0; id < count; id++) {
+        visitShown(id, visitor);
+      }
     }
   }
 
@@ -188,60 +188,68 @@ public final class HashValue extends Value implements Lendable {
       PackedFields.forEach(packed, (name, value) -> visitor.field(name, value, NO_EXPIRY));
       return;
     }
-    FieldTable table = table();
-    table.fields.forEach(
-        field ->
-            visitor.field(
-                ByteRange.of(field.key), ByteRange.of(field.value), table.expireAtMs(field)));
-  }
-
-  /**
-   * Values that were visited may be read on another thread as long as this is true; it is asked
-   * when one of them is about to change.
-   */
-  public void keepValuesWhile(BooleanSupplier isRead) {
-    if (fields instanceof FieldTable table) {
-      table.isRead = isRead;
+    LargeHash large = large();
+    for (int id = 0; id < count; id++) {
+      visitor.field(large.name(id), large.value(id), large.expireAtMs(id));
     }
   }
 
   /**
-   * Stops overwriting values in place for good, so that any thread may keep their arrays.
+   * Stops overwriting arrays in place for good, so that any thread may keep a name or value whose
+   * range is a whole array.
    *
-   * @return false if the hash is packed, so that its values have no arrays of their own
+   * @return false if the hash is packed, so that its values cannot have arrays of their own
    */
   public boolean shareValues() {
-    if (fields instanceof FieldTable table) {
-      table.sharesValues = true;
+    if (fields instanceof LargeHash large) {
+      large.sharesValues = true;
       return true;
     }
     return false;
   }
 
+  /**
+   * Gives a field's value an array of its own, unless it is shorter than {@link #MIN_SHARED_BYTES}
+   * or the hash is packed. The content stays, but the caller must weigh the hash again.
+   */
+  public void isolateValue(ByteRange name) {
+    if (fields instanceof LargeHash large) {
+      int id = large.table.find(name);
+      if (id != NONE && large.value(id).length() >= MIN_SHARED_BYTES) {
+        large.isolateValue(id);
+      }
+    }
+  }
+
+  /** Null while the hash is packed. */
+  @Nullable ElementTable elements() {
+    return fields instanceof LargeHash large ? large.table : null;
+  }
+
   @Override
   public boolean isLendable() {
-    return fields instanceof FieldTable;
+    return fields instanceof LargeHash;
   }
 
   @Override
   public void attach(@Nullable ValueLoan loan) {
-    table().loan = loan;
+    large().loan = loan;
   }
 
   @Override
   public Runnable capture() {
-    boolean wasSmall = table().small;
+    boolean wasSmall = large().small;
     int oldCount = count;
     return () -> {
       count = oldCount;
-      table().small = wasSmall;
+      large().small = wasSmall;
     };
   }
 
   // --- expiry of fields
 
-  private @Nullable FieldExpiries expiries() {
-    return fields instanceof FieldTable table ? table.expiries() : null;
+  private @Nullable FieldExpiryHeap expiries() {
+    return fields instanceof LargeHash large ? large.expiries() : null;
   }
 
   /** Whether some field expires. */
@@ -251,7 +259,7 @@ public final class HashValue extends Value implements Lendable {
 
   /** When the next field expires, Unix milliseconds, or {@link Long#MAX_VALUE}. */
   public long nextExpiryMs() {
-    FieldExpiries times = expiries();
+    FieldExpiryHeap times = expiries();
     return times == null ? Long.MAX_VALUE : times.firstMs();
   }
 
@@ -260,8 +268,8 @@ public final class HashValue extends Value implements Lendable {
     if (fields instanceof byte[]) {
       return contains(name) ? NO_EXPIRY : NO_FIELD;
     }
-    HashField field = shown(name);
-    return field == null ? NO_FIELD : table().expireAtMs(field);
+    int id = shown(name);
+    return id == NONE ? NO_FIELD : large().expireAtMs(id);
   }
 
   /** Sets when a field that is there expires. */
@@ -269,13 +277,13 @@ public final class HashValue extends Value implements Lendable {
     Invariant.check(expireAtMs >= 0, "expireAtMs=%d", expireAtMs);
     if (fields instanceof byte[] packed) {
       unpack(packed);
-      table().small = true;
+      large().small = true;
     }
-    HashField field = table().find(name);
-    if (field == null) {
+    int id = large().table.find(name);
+    if (id == NONE) {
       throw new IllegalStateException("an expiry for a field that is not there");
     }
-    table().expireAt(field, expireAtMs);
+    large().setExpiry(id, expireAtMs);
   }
 
   /** Makes a field permanent; false if it is not there or was permanent. */
@@ -283,13 +291,13 @@ public final class HashValue extends Value implements Lendable {
     if (fields instanceof byte[]) {
       return false;
     }
-    HashField field = table().find(name);
-    return field != null && table().persist(field);
+    int id = large().table.find(name);
+    return id != NONE && large().setExpiry(id, NO_EXPIRY);
   }
 
   /** Hides the fields that are due at that moment, until the next call. */
   public void showAsOf(long timeMs) {
-    FieldExpiries times = expiries();
+    FieldExpiryHeap times = expiries();
     if (times != null) {
       times.shownAsOfMs = timeMs;
     }
@@ -297,24 +305,24 @@ public final class HashValue extends Value implements Lendable {
 
   /** Shows all fields, until the next call of {@link #showAsOf}. */
   public void showAll() {
-    showAsOf(FieldExpiries.NEVER);
+    showAsOf(FieldExpiryHeap.NEVER);
   }
 
   /** Whether all fields are due at that moment. O(fields), but less the fewer are due. */
   public boolean isAllDue(long timeMs) {
-    FieldExpiries times = expiries();
+    FieldExpiryHeap times = expiries();
     return times != null && times.size() == count && times.allDue(timeMs);
   }
 
   /** Names of fields that are due at that moment, {@code limit} of them at most. */
   public List<byte[]> dueFields(long timeMs, int limit) {
     List<byte[]> names = new ArrayList<>();
-    FieldExpiries times = expiries();
+    FieldExpiryHeap times = expiries();
     if (times != null) {
       times.forEachDue(
           timeMs,
-          field -> {
-            names.add(field.key);
+          id -> {
+            names.add(large().table.store.detachName(id));
             return names.size() < limit;
           });
     }
@@ -323,13 +331,13 @@ public final class HashValue extends Value implements Lendable {
 
   /** Place of this hash in the index of those with fields that expire; -1 if it is in none. */
   public int indexPlace() {
-    FieldExpiries times = expiries();
+    FieldExpiryHeap times = expiries();
     return times == null ? -1 : times.indexPlace;
   }
 
   /** For the index of hashes with fields that expire; some field must have had an expiry. */
   public void setIndexPlace(int place) {
-    FieldExpiries times = expiries();
+    FieldExpiryHeap times = expiries();
     if (times == null) {
       throw new IllegalStateException("a hash without expiring fields in the index");
     }
@@ -339,7 +347,7 @@ public final class HashValue extends Value implements Lendable {
   // --- a few fields
 
   /**
-   * Visits some fields; see {@link Dictionary#scan}. A packed hash is visited whole.
+   * Visits some fields; see {@link ElementTable#scan}. A packed hash is visited whole.
    *
    * @return the next cursor, 0 at the end
    */
@@ -348,7 +356,7 @@ public final class HashValue extends Value implements Lendable {
       PackedFields.forEach(packed, visitor);
       return 0;
     }
-    return table().fields.scan(cursor, field -> visitShown(field, visitor));
+    return large().table.scan(cursor, id -> visitShown(id, visitor));
   }
 
   /** Visits one field chosen at random; there must be one. */
@@ -357,11 +365,10 @@ public final class HashValue extends Value implements Lendable {
       PackedFields.visitIndex(packed, random.nextInt(count), visitor);
       return;
     }
-    FieldTable table = table();
     for (int i = 0; i < MAX_DRAWS; i++) {
-      HashField field = table.fields.randomFair(random);
-      if (!table.hides(field)) {
-        visit(field, visitor);
+      int id = random.nextInt(count);
+      if (!large().hides(id)) {
+        visitShown(id, visitor);
         return;
       }
     }
@@ -375,16 +382,10 @@ public final class HashValue extends Value implements Lendable {
    */
   public void visitSample(
       int wanted, RandomGenerator random, BiConsumer<ByteRange, ByteRange> visitor) {
-    if (fields instanceof FieldTable table
-        && !table.hidesAny()
-        && wanted < count / SPARSE_SAMPLE_DIVISOR) {
-      Set<DictNode> seen = new HashSet<>();
-      while (seen.size() < wanted) {
-        HashField field = table.fields.randomFair(random);
-        if (seen.add(field)) {
-          visit(field, visitor);
-        }
-      }
+    if (fields instanceof LargeHash large
+        && !large.hidesAny()
+        && large.table.isSparseSample(wanted)) {
+      large.table.sample(wanted, random, id -> visitShown(id, visitor));
       return;
     }
     sampleByWalk(wanted, random, visitor);
@@ -404,24 +405,22 @@ public final class HashValue extends Value implements Lendable {
         });
   }
 
-  private void visitShown(HashField field, BiConsumer<ByteRange, ByteRange> visitor) {
-    if (!table().hides(field)) {
-      visit(field, visitor);
+  private void visitShown(int id, BiConsumer<ByteRange, ByteRange> visitor) {
+    LargeHash large = large();
+    if (!large.hides(id)) {
+      visitor.accept(large.name(id), large.value(id));
     }
   }
 
-  private static void visit(HashField field, BiConsumer<ByteRange, ByteRange> visitor) {
-    visitor.accept(ByteRange.of(field.key), ByteRange.of(field.value));
-  }
-
-  private FieldTable table() {
-    return (FieldTable) fields;
+  private LargeHash large() {
+    return (LargeHash) fields;
   }
 
   private void unpack(byte[] packed) {
-    FieldTable table = new FieldTable(count + 1);
-    PackedFields.forEach(packed, table::add);
-    fields = table;
+    LargeHash large = new LargeHash();
+    PackedFields.forEach(
+        packed, (name, value) -> large.add(ElementTable.hashOf(name), name, value));
+    fields = large;
   }
 
   @Override
@@ -431,8 +430,8 @@ public final class HashValue extends Value implements Lendable {
 
   @Override
   public void preload(int[] hashes, int count) {
-    if (fields instanceof FieldTable table) {
-      table.fields.preload(hashes, count);
+    if (fields instanceof LargeHash large) {
+      large.table.preload(hashes, count);
     }
   }
 
@@ -446,7 +445,7 @@ public final class HashValue extends Value implements Lendable {
     if (fields instanceof byte[]) {
       return "listpack";
     }
-    return table().small ? "listpackex" : "hashtable";
+    return large().small ? "listpackex" : "hashtable";
   }
 
   @Override
@@ -454,7 +453,7 @@ public final class HashValue extends Value implements Lendable {
     if (fields instanceof byte[] packed) {
       return OWN_BYTES + HeapSize.ofArray(packed.length);
     }
-    return OWN_BYTES + table().sizeBytes();
+    return OWN_BYTES + large().sizeBytes();
   }
 
   @Override
@@ -468,23 +467,24 @@ public final class HashValue extends Value implements Lendable {
       PackedFields.validate(packed, count);
       return;
     }
-    FieldTable table = table();
-    table.validate();
-    int found = table.fields.size();
+    large().validate();
+    int found = large().table.size();
     Invariant.check(found == count, "found %d fields, counted %d", found, count);
+  }
+
+  @Override
+  public void shrinkToFit() {
+    if (fields instanceof LargeHash large) {
+      large.table.shrinkToFit();
+    }
   }
 
   @Override
   public Value copy() {
     HashValue copy = new HashValue();
-    copy.fields = fields instanceof byte[] packed ? PackedFields.copy(packed) : table().copy();
+    copy.fields = fields instanceof byte[] packed ? PackedFields.copy(packed) : large().copy();
     copy.count = count;
     return copy;
-  }
-
-  @Override
-  public boolean changesWithoutEdit() {
-    return fields instanceof FieldTable table && table.fields.isResizing();
   }
 
   @Override
@@ -499,14 +499,14 @@ public final class HashValue extends Value implements Lendable {
     if (fields instanceof byte[] packed) {
       PackedFields.writeTo(packed, out);
     } else {
-      table().writeTo(out);
+      large().writeTo(out);
     }
   }
 
   static HashValue readFrom(ValueInput in) {
     HashValue hash = new HashValue();
     hash.count = in.count();
-    hash.fields = in.flag() ? PackedFields.readFrom(in) : FieldTable.readFrom(in);
+    hash.fields = in.flag() ? PackedFields.readFrom(in) : LargeHash.readFrom(in);
     return hash;
   }
 }

@@ -3,8 +3,6 @@ package io.engramdb.node.engine.value;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.engine.dict.ByteHash;
-import io.engramdb.node.engine.dict.Dictionary;
-import java.util.Arrays;
 import java.util.function.DoubleBinaryOperator;
 
 /**
@@ -13,9 +11,11 @@ import java.util.function.DoubleBinaryOperator;
  */
 public final class ScoreSum {
 
-  private static final int ENTRY_BYTES = 44;
+  /** A member's slot, its bucket and its place in the order. */
+  private static final int MEMBER_BYTES = 32;
 
-  private final Dictionary<SortedEntry> entries = new Dictionary<>();
+  private final ElementTable members = new ElementTable(ValueType.SORTED_SET);
+  private int longestMember;
   private final CommandMemory memory;
 
   public ScoreSum(CommandMemory memory) {
@@ -25,27 +25,31 @@ public final class ScoreSum {
   /** Adds a member, or combines its score with the one that it has. */
   public void add(
       byte[] array, int offset, int length, double score, DoubleBinaryOperator combine) {
-    SortedEntry present = entries.find(ByteHash.of(array, offset, length), array, offset, length);
-    if (present == null) {
-      // Each member exists here and in the sorted set that is built from it.
-      memory.reserve(2 * (HeapCost.ofArray(length) + ENTRY_BYTES));
-      entries.add(new SortedEntry(new ByteRange(array, offset, length).copy(), score));
+    int hash = ByteHash.of(array, offset, length);
+    int id = members.find(hash, array, offset, length);
+    if (id == ElementTable.NONE) {
+      memory.reserve(HeapCost.ofArray(length) + MEMBER_BYTES);
+      members.add(hash, new ByteRange(array, offset, length), score);
+      longestMember = Math.max(longestMember, length);
     } else {
-      present.score = combine.applyAsDouble(present.score, score);
+      members.setScore(id, combine.applyAsDouble(members.store.score(id), score));
     }
   }
 
-  /** All of them in order. */
+  /** All of them in order. Nothing may be added afterwards. */
   public SortedSetValue toSortedSet(ValueLimits limits) {
-    SortedEntry[] sorted = new SortedEntry[entries.size()];
-    int[] filled = {0};
-    entries.forEach(entry -> sorted[filled[0]++] = entry);
-    Arrays.sort(sorted, SortedEntry::compareTo);
-    SortedSetValue set = new SortedSetValue();
-    set.expect(sorted.length, limits);
-    for (SortedEntry entry : sorted) {
-      set.add(entry.key, 0, entry.key.length, entry.score, limits);
+    SortedSetValue large = SortedSetValue.owning(members);
+    if (large.size() > limits.sortedSetPackedEntries
+        || longestMember > limits.sortedSetPackedValueBytes) {
+      return large;
     }
-    return set;
+    memory.reserve(members.sizeBytes());
+    SortedSetValue packed = new SortedSetValue();
+    large.forEach(
+        (array, offset, length, score) -> {
+          packed.add(array, offset, length, score, limits);
+          return true;
+        });
+    return packed;
   }
 }

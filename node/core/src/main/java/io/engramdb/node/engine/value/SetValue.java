@@ -1,38 +1,29 @@
 package io.engramdb.node.engine.value;
 
+import static io.engramdb.node.engine.value.ElementTable.NONE;
+
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.dict.ByteHash;
-import io.engramdb.node.engine.dict.DictNode;
-import io.engramdb.node.engine.dict.Dictionary;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A set: sorted integers while all members are integers and few, a {@link Listpack} while they are
- * few and short, a {@link Dictionary} from then on (never back, as in Redis 7.2).
+ * few and short, an {@link ElementTable} from then on (never back, as in Redis 7.2).
  *
  * <p>Members that are integers are shown as such by the small forms; a table shows text only. Shard
  * thread only.
  */
 public final class SetValue extends Value implements Lendable {
 
-  private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 24;
-
-  private static final int MEMBER_BYTES = 24;
-
-  /** A sample of more than one part in this many of a table is taken by walking it. */
-  private static final int SPARSE_SAMPLE_DIVISOR = 3;
+  private static final long OWN_BYTES = ObjectSize.of(4, 0);
 
   /** Exactly one of the three is there. */
   private @Nullable IntegerSet integers;
 
   private @Nullable Listpack packed;
-  private @Nullable Dictionary<SetMember> table;
-
-  /** Bytes of the table's members. */
-  private long tableBytes;
+  private @Nullable ElementTable table;
 
   private @Nullable ValueLoan loan;
 
@@ -56,7 +47,7 @@ public final class SetValue extends Value implements Lendable {
 
   public boolean contains(byte[] array, int offset, int length) {
     if (table != null) {
-      return table.find(ByteHash.of(array, offset, length), array, offset, length) != null;
+      return table.find(array, offset, length) != NONE;
     }
     if (DecimalLong.isLong(array, offset, length)) {
       return contains(DecimalLong.parseLong(array, offset, length));
@@ -87,18 +78,20 @@ public final class SetValue extends Value implements Lendable {
     } else if (packed != null) {
       packed.forEach(visitor);
     } else {
-      table().forEachWhile(member -> visit(member, visitor));
+      ElementStore members = table().store;
+      ScoredVisitor texts = texts(visitor);
+      for (int id = 0; id < members.size() && members.visit(id, texts); id++) {}
     }
   }
 
   /**
-   * Visits some members; see {@link Dictionary#scan}. A small set is visited whole.
+   * Visits some members; see {@link ElementTable#scan}. A small set is visited whole.
    *
    * @return the next cursor, 0 at the end
    */
   public long scan(long cursor, ElementVisitor visitor) {
     if (table != null) {
-      return table.scan(cursor, member -> visit(member, visitor));
+      return table.scan(cursor, byId(visitor));
     }
     forEach(visitor);
     return 0;
@@ -111,7 +104,7 @@ public final class SetValue extends Value implements Lendable {
     } else if (packed != null) {
       packed.visit(packed.seek(random.nextInt(packed.count())), visitor);
     } else {
-      visit(table().randomFair(random), visitor);
+      table().store.visit(random.nextInt(size()), texts(visitor));
     }
   }
 
@@ -121,25 +114,30 @@ public final class SetValue extends Value implements Lendable {
    * @param count less than {@link #size}
    */
   public void visitSample(int count, RandomGenerator random, ElementVisitor visitor) {
-    if (table != null && count < size() / SPARSE_SAMPLE_DIVISOR) {
-      Set<DictNode> seen = new HashSet<>();
-      while (seen.size() < count) {
-        SetMember member = table.randomFair(random);
-        if (seen.add(member)) {
-          visit(member, visitor);
-        }
-      }
+    if (table != null && table.isSparseSample(count)) {
+      table.sample(count, random, byId(visitor));
       return;
     }
     forEach(new SelectionSample(size(), count, random, visitor));
   }
 
-  private static boolean visit(SetMember member, ElementVisitor visitor) {
-    return visitor.text(member.key, 0, member.key.length);
+  private static ScoredVisitor texts(ElementVisitor visitor) {
+    return (array, offset, length, _) -> visitor.text(array, offset, length);
   }
 
-  private Dictionary<SetMember> table() {
-    Dictionary<SetMember> present = table;
+  private IntConsumer byId(ElementVisitor visitor) {
+    ElementStore members = table().store;
+    ScoredVisitor texts = texts(visitor);
+    return id -> members.visit(id, texts);
+  }
+
+  /** Null while the set has a small form. */
+  @Nullable ElementTable elements() {
+    return table;
+  }
+
+  private ElementTable table() {
+    ElementTable present = table;
     if (present == null) {
       throw new IllegalStateException("the set is no table");
     }
@@ -162,7 +160,7 @@ public final class SetValue extends Value implements Lendable {
       set.integers = null;
       set.packed = new Listpack();
     } else {
-      set.makeTable(members);
+      set.makeTable();
     }
     return set;
   }
@@ -171,7 +169,7 @@ public final class SetValue extends Value implements Lendable {
   public void expect(int members, ValueLimits limits) {
     if ((integers != null && members > limits.setIntegerEntries)
         || (packed != null && members > limits.setPackedEntries)) {
-      makeTable(Math.max(size(), members));
+      makeTable();
     }
   }
 
@@ -202,7 +200,7 @@ public final class SetValue extends Value implements Lendable {
       return false;
     }
     if (!fits(small, length, limits)) {
-      makeTable(small.count() + 1);
+      makeTable();
       return addToTable(array, offset, length);
     }
     small.append(member);
@@ -214,7 +212,7 @@ public final class SetValue extends Value implements Lendable {
     if (integers != null) {
       boolean added = integers.add(value);
       if (added && integers.count() > limits.setIntegerEntries) {
-        makeTable(integers.count());
+        makeTable();
       }
       return added;
     }
@@ -226,7 +224,7 @@ public final class SetValue extends Value implements Lendable {
         packed.append(value);
         return true;
       }
-      makeTable(packed.count() + 1);
+      makeTable();
     }
     byte[] text = DecimalLong.bytes(value);
     return addToTable(text, 0, text.length);
@@ -267,68 +265,55 @@ public final class SetValue extends Value implements Lendable {
       packed = small;
       integers = null;
     } else {
-      makeTable(count + 1);
+      makeTable();
     }
   }
 
-  private void makeTable(int expected) {
-    Dictionary<SetMember> members = new Dictionary<>();
-    members.reserve(expected);
-    IntegerSet few = integers;
-    Listpack small = packed;
+  private void makeTable() {
+    ElementTable members = new ElementTable(ValueType.SET);
+    forEach(
+        new ElementVisitor() {
+          @Override
+          public boolean text(byte[] array, int offset, int length) {
+            ByteRange member = new ByteRange(array, offset, length);
+            members.add(ElementTable.hashOf(member), member, ElementTable.NO_TEXT);
+            return true;
+          }
+
+          @Override
+          public boolean integer(long value) {
+            byte[] text = DecimalLong.bytes(value);
+            return text(text, 0, text.length);
+          }
+        });
     integers = null;
     packed = null;
     table = members;
-    tableBytes = 0;
-    if (few != null) {
-      for (int i = 0; i < few.count(); i++) {
-        insert(DecimalLong.bytes(few.get(i)));
-      }
-    } else if (small != null) {
-      small.forEach(
-          new ElementVisitor() {
-            @Override
-            public boolean text(byte[] array, int offset, int length) {
-              insert(new ByteRange(array, offset, length).copy());
-              return true;
-            }
-
-            @Override
-            public boolean integer(long value) {
-              insert(DecimalLong.bytes(value));
-              return true;
-            }
-          });
-    }
   }
 
   private boolean addToTable(byte[] array, int offset, int length) {
-    if (contains(array, offset, length)) {
+    ElementTable members = table();
+    int hash = ByteHash.of(array, offset, length);
+    if (members.find(hash, array, offset, length) != NONE) {
       return false;
     }
-
-    insert(new ByteRange(array, offset, length).copy());
+    ByteRange member = new ByteRange(array, offset, length);
+    if (loan == null) {
+      members.add(hash, member, ElementTable.NO_TEXT);
+    } else {
+      Element added = Element.member(member.copy(), 0);
+      ElementLoans.adding(loan, members, added, this::restore);
+      members.add(hash, added);
+    }
     return true;
   }
 
-  private void insert(byte[] member) {
-    link(new SetMember(member));
-  }
-
-  private void link(SetMember member) {
-    if (loan != null) {
-      loan.record(() -> unlink(member), () -> link(member));
+  private void restore(int id, @Nullable Element member) {
+    if (member == null) {
+      table().remove(id);
+    } else if (id == NONE) {
+      table().add(member);
     }
-    table().add(member);
-    tableBytes += sizeOf(member);
-  }
-
-  private void unlink(SetMember member) {
-    if (loan != null) {
-      loan.record(() -> link(member), () -> unlink(member));
-    }
-    table().remove(member);
-    tableBytes -= sizeOf(member);
   }
 
   /** Removes a member; false if there is none. The owner removes a set that became empty. */
@@ -337,11 +322,14 @@ public final class SetValue extends Value implements Lendable {
     int offset = member.offset();
     int length = member.length();
     if (table != null) {
-      SetMember found = table.find(ByteHash.of(array, offset, length), array, offset, length);
-      if (found == null) {
+      int id = table.find(member);
+      if (id == NONE) {
         return false;
       }
-      unlink(found);
+      if (loan != null) {
+        ElementLoans.changing(loan, table, id, 0, this::restore);
+      }
+      table.remove(id);
       return true;
     }
     if (packed != null) {
@@ -354,10 +342,6 @@ public final class SetValue extends Value implements Lendable {
     return integers != null
         && DecimalLong.isLong(array, offset, length)
         && integers.remove(DecimalLong.parseLong(array, offset, length));
-  }
-
-  private static long sizeOf(SetMember member) {
-    return MEMBER_BYTES + HeapSize.ofArray(member.key.length);
   }
 
   // --- as a value
@@ -400,10 +384,7 @@ public final class SetValue extends Value implements Lendable {
     if (packed != null) {
       return OWN_BYTES + packed.sizeBytes();
     }
-    return OWN_BYTES
-        + Dictionary.OBJECT_BYTES
-        + HeapSize.ofReferences(table().weighedBuckets())
-        + tableBytes;
+    return OWN_BYTES + table().sizeBytes();
   }
 
   @Override
@@ -424,9 +405,13 @@ public final class SetValue extends Value implements Lendable {
       return;
     }
     table().validate();
-    long[] bytes = {0};
-    table().forEach(member -> bytes[0] += sizeOf(member));
-    Invariant.check(bytes[0] == tableBytes, "members weigh %d, accounted %d", bytes[0], tableBytes);
+  }
+
+  @Override
+  public void shrinkToFit() {
+    if (table != null) {
+      table.shrinkToFit();
+    }
   }
 
   @Override
@@ -434,19 +419,8 @@ public final class SetValue extends Value implements Lendable {
     SetValue copy = new SetValue();
     copy.integers = integers == null ? null : integers.copy();
     copy.packed = packed == null ? null : packed.copy();
-    if (table != null) {
-      Dictionary<SetMember> members = new Dictionary<>();
-      members.reserve(size());
-      table.forEach(member -> members.add(new SetMember(member.key)));
-      copy.table = members;
-      copy.tableBytes = tableBytes;
-    }
+    copy.table = table == null ? null : table.copy();
     return copy;
-  }
-
-  @Override
-  public boolean changesWithoutEdit() {
-    return table != null && table.isResizing();
   }
 
   @Override
@@ -466,7 +440,7 @@ public final class SetValue extends Value implements Lendable {
     } else if (packed != null) {
       packed.writeTo(out);
     } else {
-      out.dictionary(table(), member -> out.bytes(member.key));
+      table().writeTo(out, id -> out.bytes(table().store.name(id)));
     }
   }
 
@@ -477,9 +451,9 @@ public final class SetValue extends Value implements Lendable {
         new SetValue(
             isIntegers ? IntegerSet.readFrom(in) : null, isPacked ? Listpack.readFrom(in) : null);
     if (!isIntegers && !isPacked) {
-      set.table = new Dictionary<>();
-      in.dictionary(set.table, () -> new SetMember(in.bytes()));
-      set.table.forEach(member -> set.tableBytes += sizeOf(member));
+      ElementTable members = new ElementTable(ValueType.SET);
+      members.readFrom(in, () -> members.add(Element.member(in.bytes(), 0)));
+      set.table = members;
     }
     return set;
   }

@@ -1,65 +1,62 @@
 package io.engramdb.node.engine.value;
 
+import static io.engramdb.node.engine.value.ElementTable.NONE;
+
 import io.engramdb.node.base.Invariant;
-import io.engramdb.node.engine.dict.ByteHash;
-import io.engramdb.node.engine.dict.DictNode;
-import io.engramdb.node.engine.dict.Dictionary;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted set: {@link PackedScores} while it is small; from then on a {@link Dictionary} from
- * member to score and a {@link RankTree} of the same entries in order (never back, as in Redis).
+ * A sorted set: {@link PackedScores} while it is small; from then on an {@link ElementTable} of
+ * members and scores, and a {@link RankIndex} of their order (never back, as in Redis).
  *
  * <p>Members stand in order of their scores, equal ones in the order of their bytes; the first has
  * rank 0. Scores are never NaN. Shard thread only.
  */
 public final class SortedSetValue extends Value implements Lendable {
 
-  private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 24;
-
-  private static final int ENTRY_BYTES = 32;
-
-  /** A sample of more than one part in this many is taken by walking. */
-  private static final int SPARSE_SAMPLE_DIVISOR = 3;
+  private static final long OWN_BYTES = ObjectSize.of(4, 0);
 
   /** The members while the set is small; null from then on. */
   private @Nullable PackedScores packed = new PackedScores();
 
-  /** The members once the set is large, as {@link #tree} has them; null until then. */
-  private @Nullable Dictionary<SortedEntry> table;
+  /** The members once the set is large; null until then. */
+  private @Nullable ElementTable table;
 
-  private @Nullable RankTree tree;
-
-  /** Bytes of the table's entries. */
-  private long tableBytes;
+  private @Nullable RankIndex ranks;
 
   private @Nullable ValueLoan loan;
 
+  /** A large set that takes over a table of members and scores. */
+  static SortedSetValue owning(ElementTable members) {
+    SortedSetValue set = new SortedSetValue();
+    set.index(members);
+    return set;
+  }
+
   public int size() {
-    return packed != null ? packed.count() : tree().size();
+    return packed != null ? packed.count() : table().size();
   }
 
-  private Dictionary<SortedEntry> table() {
-    Dictionary<SortedEntry> present = table;
+  /** Null while the set is packed. */
+  @Nullable ElementTable elements() {
+    return table;
+  }
+
+  private ElementTable table() {
+    ElementTable present = table;
     if (present == null) {
       throw new IllegalStateException("the sorted set is packed");
     }
     return present;
   }
 
-  private RankTree tree() {
-    RankTree present = tree;
+  RankIndex ranks() {
+    RankIndex present = ranks;
     if (present == null) {
       throw new IllegalStateException("the sorted set is packed");
     }
     return present;
-  }
-
-  private @Nullable SortedEntry find(byte[] array, int offset, int length) {
-    return table().find(ByteHash.of(array, offset, length), array, offset, length);
   }
 
   // --- asking
@@ -70,8 +67,8 @@ public final class SortedSetValue extends Value implements Lendable {
       int place = packed.find(array, offset, length);
       return place < 0 ? Double.NaN : packed.scoreAt(place);
     }
-    SortedEntry entry = find(array, offset, length);
-    return entry == null ? Double.NaN : entry.score;
+    int id = table().find(array, offset, length);
+    return id == NONE ? Double.NaN : table().store.score(id);
   }
 
   public boolean contains(byte[] array, int offset, int length) {
@@ -84,13 +81,13 @@ public final class SortedSetValue extends Value implements Lendable {
       int place = packed.find(array, offset, length);
       return place < 0 ? -1 : packed.rankOf(place);
     }
-    SortedEntry entry = find(array, offset, length);
-    return entry == null ? -1 : tree().rankOf(entry);
+    int id = table().find(array, offset, length);
+    return id == NONE ? -1 : ranks().rankOf(id);
   }
 
   /** Members below a bound: the rank of the first that is not. */
   public int countBelow(RankBound bound) {
-    return packed != null ? packed.countBelow(bound) : tree().countBelow(bound);
+    return packed != null ? packed.countBelow(bound) : ranks().countBelow(bound);
   }
 
   /** Visits members from a rank on upwards, {@code count} of them at most. */
@@ -98,7 +95,7 @@ public final class SortedSetValue extends Value implements Lendable {
     if (packed != null) {
       packed.visitRange(rank, count, visitor);
     } else {
-      tree().visitRange(rank, count, visitor);
+      ranks().visit(rank, count, 1, visitor);
     }
   }
 
@@ -107,8 +104,12 @@ public final class SortedSetValue extends Value implements Lendable {
     if (packed != null) {
       packed.visitRangeBackwards(rank, count, visitor);
     } else {
-      tree().visitRangeBackwards(rank, count, visitor);
+      ranks().visit(rank, count, -1, visitor);
     }
+  }
+
+  private boolean visit(int id, ScoredVisitor visitor) {
+    return table().store.visit(id, visitor);
   }
 
   /** Visits all members in order, until the visitor has seen enough. */
@@ -117,7 +118,7 @@ public final class SortedSetValue extends Value implements Lendable {
   }
 
   /**
-   * Visits some members; see {@link Dictionary#scan}. A packed set is visited whole.
+   * Visits some members; see {@link ElementTable#scan}. A packed set is visited whole.
    *
    * @return the next cursor, 0 at the end
    */
@@ -126,12 +127,17 @@ public final class SortedSetValue extends Value implements Lendable {
       packed.visitRange(0, packed.count(), visitor);
       return 0;
     }
-    return table().scan(cursor, entry -> entry.visit(visitor));
+    return table().scan(cursor, id -> visit(id, visitor));
   }
 
   /** Visits one member, all with the same chance; the set must not be empty. */
   public void visitRandom(RandomGenerator random, ScoredVisitor visitor) {
-    visitRange(random.nextInt(size()), 1, visitor);
+    int chosen = random.nextInt(size());
+    if (packed != null) {
+      packed.visitRange(chosen, 1, visitor);
+    } else {
+      visit(chosen, visitor);
+    }
   }
 
   /**
@@ -140,14 +146,8 @@ public final class SortedSetValue extends Value implements Lendable {
    * @param count less than {@link #size}
    */
   public void visitSample(int count, RandomGenerator random, ScoredVisitor visitor) {
-    if (packed == null && count < size() / SPARSE_SAMPLE_DIVISOR) {
-      Set<DictNode> seen = new HashSet<>();
-      while (seen.size() < count) {
-        SortedEntry entry = tree().get(random.nextInt(size()));
-        if (seen.add(entry)) {
-          entry.visit(visitor);
-        }
-      }
+    if (table != null && table.isSparseSample(count)) {
+      table.sample(count, random, id -> visit(id, visitor));
       return;
     }
     // Selection sampling (Knuth, The Art of Computer Programming 3.4.2, algorithm S).
@@ -168,7 +168,7 @@ public final class SortedSetValue extends Value implements Lendable {
   /** To be called before a command adds that many members: a set that will be large is made so. */
   public void expect(int members, ValueLimits limits) {
     if (packed != null && members > limits.sortedSetPackedEntries) {
-      unpack(Math.max(members, packed.count()));
+      unpack(packed);
     }
   }
 
@@ -180,24 +180,22 @@ public final class SortedSetValue extends Value implements Lendable {
         small.insert(array, offset, length, score);
         return;
       }
-      unpack(small.count() + 1);
+      unpack(small);
     }
-    insert(new SortedEntry(new ByteRange(array, offset, length).copy(), score));
+    ByteRange member = new ByteRange(array, offset, length);
+    if (loan == null) {
+      ranks().insert(table().add(ElementTable.hashOf(member), member, score));
+    } else {
+      Element added = Element.member(member.copy(), score);
+      ElementLoans.adding(loan, table(), added, this::restore);
+      restore(NONE, added);
+    }
   }
 
   private static boolean fits(PackedScores small, int length, ValueLimits limits) {
     return small.count() < limits.sortedSetPackedEntries
         && length <= limits.sortedSetPackedValueBytes
         && small.usedBytes() + (long) length + 16 <= PackedScores.MAX_BYTES;
-  }
-
-  private void insert(SortedEntry entry) {
-    if (loan != null) {
-      loan.record(() -> remove(entry), () -> insert(entry));
-    }
-    table().add(entry);
-    tree().insert(entry);
-    tableBytes += sizeOf(entry);
   }
 
   /** Gives a member that is there another score. */
@@ -207,38 +205,52 @@ public final class SortedSetValue extends Value implements Lendable {
       packed.insert(array, offset, length, score);
       return;
     }
-    SortedEntry entry = find(array, offset, length);
-    if (entry != null) {
-      setScore(entry, score);
+    int id = table().find(array, offset, length);
+    if (id != NONE) {
+      setScore(id, score);
     }
   }
 
-  private void setScore(SortedEntry entry, double score) {
+  private void setScore(int id, double score) {
+    save(id);
+    ranks().setScore(id, score);
+  }
+
+  private void save(int id) {
     if (loan != null) {
-      double old = entry.score;
-      loan.record(() -> setScore(entry, old), () -> setScore(entry, score));
+      ElementLoans.changing(loan, table(), id, 0, this::restore);
     }
-    tree().remove(entry);
-    entry.score = score;
-    tree().insert(entry);
   }
 
-  private void unpack(int expected) {
-    PackedScores small = packed;
-    Dictionary<SortedEntry> entries = new Dictionary<>();
-    entries.reserve(expected);
-    table = entries;
-    tree = new RankTree();
+  private void restore(int id, @Nullable Element member) {
+    if (member == null) {
+      remove(id);
+    } else if (id == NONE) {
+      ranks().insert(table().add(member));
+    } else {
+      setScore(id, member.score());
+    }
+  }
+
+  private void unpack(PackedScores small) {
+    ElementTable members = new ElementTable(ValueType.SORTED_SET);
+    small.visitRange(
+        0,
+        small.count(),
+        (array, offset, length, score) -> {
+          ByteRange member = new ByteRange(array, offset, length);
+          members.add(ElementTable.hashOf(member), member, score);
+          return true;
+        });
+    index(members);
+  }
+
+  private void index(ElementTable members) {
     packed = null;
-    tableBytes = 0;
-    if (small != null) {
-      small.visitRange(
-          0,
-          small.count(),
-          (array, offset, length, score) -> {
-            insert(new SortedEntry(new ByteRange(array, offset, length).copy(), score));
-            return true;
-          });
+    table = members;
+    ranks = new RankIndex(members);
+    for (int id = 0; id < members.size(); id++) {
+      ranks.insert(id);
     }
   }
 
@@ -251,35 +263,33 @@ public final class SortedSetValue extends Value implements Lendable {
       }
       return place >= 0;
     }
-    SortedEntry entry = find(array, offset, length);
-    if (entry == null) {
-      return false;
+    int id = table().find(array, offset, length);
+    if (id != NONE) {
+      remove(id);
     }
-    remove(entry);
-    return true;
+    return id != NONE;
   }
 
-  private void remove(SortedEntry entry) {
-    if (loan != null) {
-      loan.record(() -> insert(entry), () -> remove(entry));
+  private void remove(int id) {
+    save(id);
+    ranks().remove(id);
+    int last = size() - 1;
+    if (id != last) {
+      ranks().renumber(last, id);
     }
-
-    tree().remove(entry);
-    table().remove(entry);
-    tableBytes -= sizeOf(entry);
+    table().remove(id);
   }
 
   /** Removes the members of ranks that exist. */
   public void removeRange(int rank, int count) {
     if (packed != null) {
       packed.removeRange(rank, count);
-    } else {
-      tree().entries(rank, count).forEach(this::remove);
+      return;
     }
-  }
-
-  private static long sizeOf(SortedEntry entry) {
-    return ENTRY_BYTES + HeapSize.ofArray(entry.key.length);
+    // From the back: members that were added in order then need no other id.
+    for (int last = rank + count - 1; last >= rank; last--) {
+      remove(ranks().idAt(last));
+    }
   }
 
   // --- as a value
@@ -316,11 +326,7 @@ public final class SortedSetValue extends Value implements Lendable {
     if (packed != null) {
       return OWN_BYTES + packed.sizeBytes();
     }
-    return OWN_BYTES
-        + Dictionary.OBJECT_BYTES
-        + HeapSize.ofReferences(table().weighedBuckets())
-        + tableBytes
-        + tree().sizeBytes();
+    return OWN_BYTES + table().sizeBytes() + ranks().sizeBytes();
   }
 
   @Override
@@ -336,18 +342,14 @@ public final class SortedSetValue extends Value implements Lendable {
       return;
     }
     table().validate();
-    tree().validate();
-    Invariant.check(
-        table().size() == tree().size(), "%d members, %d ranks", table().size(), tree().size());
-    long[] bytes = {0};
-    table()
-        .forEach(
-            entry -> {
-              bytes[0] += sizeOf(entry);
-              Invariant.check(
-                  tree().get(tree().rankOf(entry)) == entry, "a member has a wrong rank");
-            });
-    Invariant.check(bytes[0] == tableBytes, "entries weigh %d, accounted %d", bytes[0], tableBytes);
+    ranks().validate();
+  }
+
+  @Override
+  public void shrinkToFit() {
+    if (table != null) {
+      table.shrinkToFit();
+    }
   }
 
   @Override
@@ -358,18 +360,9 @@ public final class SortedSetValue extends Value implements Lendable {
       return copy;
     }
     copy.packed = null;
-    copy.unpack(size());
-    forEach(
-        (array, offset, length, score) -> {
-          copy.insert(new SortedEntry(array, score));
-          return true;
-        });
+    copy.table = table().copy();
+    copy.ranks = ranks().copy(copy.table);
     return copy;
-  }
-
-  @Override
-  public boolean changesWithoutEdit() {
-    return table != null && table.isResizing();
   }
 
   @Override
@@ -384,12 +377,14 @@ public final class SortedSetValue extends Value implements Lendable {
       packed.writeTo(out);
       return;
     }
-    out.dictionary(
-        table(),
-        entry -> {
-          out.bytes(entry.key);
-          out.score(entry.score);
-        });
+    ElementStore members = table().store;
+    table()
+        .writeTo(
+            out,
+            id -> {
+              out.bytes(members.name(id));
+              out.score(members.score(id));
+            });
   }
 
   static SortedSetValue readFrom(ValueInput in) {
@@ -398,14 +393,9 @@ public final class SortedSetValue extends Value implements Lendable {
       set.packed = PackedScores.readFrom(in);
       return set;
     }
-    set.unpack(0);
-    in.dictionary(set.table(), () -> new SortedEntry(in.bytes(), in.score()));
-    set.table()
-        .forEach(
-            entry -> {
-              set.tree().insert(entry);
-              set.tableBytes += sizeOf(entry);
-            });
+    ElementTable members = new ElementTable(ValueType.SORTED_SET);
+    members.readFrom(in, () -> members.add(Element.member(in.bytes(), in.score())));
+    set.index(members);
     return set;
   }
 }

@@ -23,8 +23,11 @@ public abstract sealed class Value
     return 0;
   }
 
-  /** Reads the elements that most likely have these hashes, all at once; see Dictionary. */
+  /** Reads the elements that most likely have these hashes, all at once. */
   public void preload(int[] hashes, int count) {}
+
+  /** Drops spare room after loading, so that the value is no larger than the one that was saved. */
+  public void shrinkToFit() {}
 
   /** An independent copy, for COPY. */
   public abstract Value copy();

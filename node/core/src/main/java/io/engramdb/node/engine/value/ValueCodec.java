@@ -5,9 +5,8 @@ import java.util.List;
 
 /**
  * Serializes values for the flash tier, and small collections for the arena. Unlike RDB it keeps
- * encodings, chunk boundaries and bucket order, and does not depend on the configuration. Bucket
- * order depends on the process's hash secret, so a record is valid only in the process that wrote
- * it.
+ * encodings, chunk boundaries and the order of elements, and does not depend on the configuration.
+ * A record is valid only in the process that wrote it.
  */
 public final class ValueCodec {
 

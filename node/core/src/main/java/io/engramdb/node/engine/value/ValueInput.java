@@ -1,13 +1,10 @@
 package io.engramdb.node.engine.value;
 
-import io.engramdb.node.engine.dict.DictNode;
-import io.engramdb.node.engine.dict.Dictionary;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what {@link ValueOutput} wrote. */
@@ -106,10 +103,5 @@ final class ValueInput {
     }
     System.arraycopy(bytes, position, target, offset + copied, length - copied);
     position += length - copied;
-  }
-
-  /** Fills an empty dictionary. */
-  <N extends DictNode> void dictionary(Dictionary<N> into, Supplier<N> readNode) {
-    into.restore(new Dictionary.Layout(count(), count(), count(), count(), count()), readNode);
   }
 }

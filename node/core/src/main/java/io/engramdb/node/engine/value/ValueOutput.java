@@ -1,7 +1,5 @@
 package io.engramdb.node.engine.value;
 
-import io.engramdb.node.engine.dict.DictNode;
-import io.engramdb.node.engine.dict.Dictionary;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -55,6 +53,10 @@ final class ValueOutput {
     bytes(array, 0, array.length);
   }
 
+  void bytes(ByteRange range) {
+    bytes(range.array(), range.offset(), range.length());
+  }
+
   void bytes(byte[] array, int offset, int length) {
     number(length);
     if (sink != null && length > bytes.length) {
@@ -65,17 +67,6 @@ final class ValueOutput {
     reserve(length);
     System.arraycopy(array, offset, bytes, size, length);
     size += length;
-  }
-
-  /** Writes a dictionary's layout and then its nodes. */
-  <N extends DictNode> void dictionary(Dictionary<N> dictionary, Consumer<N> writeNode) {
-    Dictionary.Layout layout = dictionary.layout();
-    number(layout.buckets());
-    number(layout.nodes());
-    number(layout.targetBuckets());
-    number(layout.targetNodes());
-    number(layout.rehashIndex());
-    dictionary.forEach(writeNode);
   }
 
   private void reserve(int added) {

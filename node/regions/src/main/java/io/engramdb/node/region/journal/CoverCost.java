@@ -19,8 +19,8 @@ final class CoverCost {
   /** A smaller value is copied without a look at the ledger. */
   private static final int SMALL_BYTES = 128 << 10;
 
-  /** What a copy of a set takes for each member, whose bytes it shares. */
-  private static final int MEMBER_BYTES = 56;
+  /** The most that a copy of a set takes for each member. It shares the bytes of long ones. */
+  private static final int MEMBER_BYTES = 300;
 
   private CoverCost() {}
 
@@ -40,7 +40,7 @@ final class CoverCost {
     return switch (live) {
       case ListValue _, StreamValue _, JsonDocument _ -> remainingBytes <= available + reserve;
       case SetValue _, SortedSetValue _ ->
-          Math.max(remainingBytes, (long) MEMBER_BYTES * Members.count(live))
+          Math.max(remainingBytes, Math.min(size, (long) MEMBER_BYTES * Members.count(live)))
               <= available + reserve;
       case HashValue _ -> size <= available + reserve / 2;
       // A command that removes a string may also return it.

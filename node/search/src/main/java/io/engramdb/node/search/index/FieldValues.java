@@ -1,6 +1,7 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.json.Json;
 import io.engramdb.node.json.JsonType;
 import io.engramdb.node.search.model.Content;
@@ -34,7 +35,8 @@ record FieldValues(@Nullable Bytes hashValue, boolean shared, List<Json> matches
   private static final int SHOWN_BYTES = 128;
 
   static FieldValues ofHash(Bytes value, boolean shared) {
-    return new FieldValues(value, shared, List.of());
+    return new FieldValues(
+        value, shared && value.length() >= HashValue.MIN_SHARED_BYTES, List.of());
   }
 
   /** Returns null if the field is missing, which includes JSON null. */

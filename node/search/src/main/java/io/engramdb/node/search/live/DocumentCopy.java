@@ -50,7 +50,7 @@ final class DocumentCopy implements AutoCloseable {
     return sizeBytes;
   }
 
-  /** Whether the arrays of the values are the hash's own. */
+  /** Whether the arrays of the values that the hash has isolated are its own. */
   boolean sharesValues() {
     return sharesValues;
   }
@@ -120,7 +120,8 @@ final class DocumentCopy implements AutoCloseable {
   }
 
   private Bytes keep(ByteRange range) {
-    return Bytes.wrap(sharesValues ? range.array() : range.copy());
+    boolean isShared = sharesValues && range.length() == range.array().length;
+    return Bytes.wrap(isShared ? range.array() : range.copy());
   }
 
   @Override

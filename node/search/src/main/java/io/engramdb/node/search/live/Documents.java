@@ -88,6 +88,12 @@ final class Documents {
     return new DocumentCopy(entry, needs, horizonMs);
   }
 
+  /** As {@link #copy}, for an index, which keeps long values by reference. */
+  @Nullable DocumentCopy share(Entry entry, ContentNeeds needs) {
+    database.isolateFields(entry, needs.hashFields());
+    return copy(entry, needs);
+  }
+
   private long dueMs(Entry entry) {
     return Math.min(keys.keyDueMs(entry), keys.fieldDueMs(entry));
   }

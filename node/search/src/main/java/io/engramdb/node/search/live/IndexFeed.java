@@ -226,7 +226,7 @@ final class IndexFeed implements HeldKeys.Throttle {
   }
 
   private Batch.Change copy(Bytes key, @Nullable Entry entry) {
-    DocumentCopy copy = entry == null ? null : documents.copy(entry, needs);
+    DocumentCopy copy = entry == null ? null : documents.share(entry, needs);
     account.queued(CHANGE_BYTES + key.length(), copy);
     return new Batch.Change(key, copy == null ? 0 : documents.slotOf(key), copy);
   }
