@@ -1,4 +1,4 @@
-/** The hash table under large collections. Knows bytes, nothing else. */
+/** Hashing, and a hash table of objects. Knows bytes, nothing else. */
 @NullMarked
 package io.engramdb.node.engine.dict;
 

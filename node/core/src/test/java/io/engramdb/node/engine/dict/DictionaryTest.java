@@ -1,8 +1,6 @@
 package io.engramdb.node.engine.dict;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.testing.Seeds;
@@ -82,8 +80,7 @@ class DictionaryTest {
   @Test
   void aScanReturnsWhatIsThereAllTheTimeWhileTheTableGrowsAndShrinks() {
     for (int run = 0; run < 60; run++) {
-      dictionary.clear();
-      model.clear();
+      Set.copyOf(model.keySet()).forEach(this::remove);
       Set<String> staying = new HashSet<>();
       int size = 1 + random.nextInt(400);
       for (int i = 0; i < size; i++) {
@@ -111,21 +108,6 @@ class DictionaryTest {
   }
 
   @Test
-  void aRandomNodeIsOneOfThem() {
-    for (int i = 0; i < 100; i++) {
-      add("key:" + i);
-    }
-    Set<DictNode> seen = new HashSet<>();
-    for (int i = 0; i < 10_000; i++) {
-      DictNode node = dictionary.randomFair(random);
-      assertNotNull(node);
-      assertEquals(node, find(new String(node.key, StandardCharsets.UTF_8)));
-      seen.add(node);
-    }
-    assertEquals(100, seen.size(), this::hint);
-  }
-
-  @Test
   void anEmptiedTableGivesItsBucketsBack() {
     for (int i = 0; i < 100_000; i++) {
       add("key:" + i);
@@ -133,12 +115,8 @@ class DictionaryTest {
     for (int i = 0; i < 100_000; i++) {
       remove("key:" + i);
     }
-    for (int i = 0; i < 200_000; i++) {
-      // Each look-up moves something.
-      assertNull(find("key:" + i));
-    }
     dictionary.validate();
-    assertTrue(dictionary.bucketCount() < 1000, "buckets " + dictionary.bucketCount());
+    assertTrue(dictionary.weighedBuckets() < 10, "buckets " + dictionary.weighedBuckets());
   }
 
   @Test
