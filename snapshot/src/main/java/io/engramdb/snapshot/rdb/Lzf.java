@@ -19,11 +19,11 @@ final class Lzf {
   /** A control byte and what belongs to it become at most this many times their size. */
   static final int MAX_EXPANSION = 88;
 
-  private static final int MAX_LITERALS = 32;
-  private static final int MAX_DISTANCE = 1 << 13;
+  static final int MAX_LITERALS = 32;
+  static final int MAX_DISTANCE = 1 << 13;
   private static final int MIN_MATCH = 3;
-  private static final int MAX_MATCH = 264;
-  private static final int LONG_LENGTH = 7;
+  static final int MAX_MATCH = 264;
+  static final int LONG_LENGTH = 7;
   private static final int MIN_HASH_BITS = 8;
   private static final int MAX_HASH_BITS = 14;
   private static final int THREE_BYTES = 0xffffff;
@@ -107,7 +107,7 @@ final class Lzf {
     LITTLE_LONG.set(out, to, (long) LITTLE_LONG.get(in, from));
   }
 
-  private static void copyWithin(byte[] out, int to, int distance, int length) {
+  static void copyWithin(byte[] out, int to, int distance, int length) {
     if (distance >= length) {
       System.arraycopy(out, to - distance, out, to, length);
     } else if (distance == 1) {

@@ -92,6 +92,12 @@ public final class RdbDigest implements RdbVisitor {
   }
 
   private void chain(byte[] bytes, int offset, int length) {
+    mix(bytes, offset, length);
+    finish(length);
+  }
+
+  /** A text may be mixed in pieces, if all but the last consist of whole blocks. */
+  private void mix(byte[] bytes, int offset, int length) {
     int at = offset;
     int end = offset + length;
     for (; end - at >= BLOCK_BYTES; at += BLOCK_BYTES) {
@@ -102,7 +108,6 @@ public final class RdbDigest implements RdbVisitor {
     long k2 = left > Long.BYTES ? tail(bytes, at + Long.BYTES, left - Long.BYTES) : 0;
     h1 ^= Long.rotateLeft(k1 * C1, 31) * C2;
     h2 ^= Long.rotateLeft(k2 * C2, 33) * C1;
-    finish(length);
   }
 
   /** Fewer than eight bytes as a little-endian number. */
@@ -207,6 +212,28 @@ public final class RdbDigest implements RdbVisitor {
     begin(key, STRING, false);
     chain(value);
     count();
+  }
+
+  @Override
+  public boolean prefersChunks() {
+    return true;
+  }
+
+  @Override
+  public StringSink beginString(RdbKey key, int length) {
+    begin(key, STRING, false);
+    return new StringSink() {
+      @Override
+      public void add(byte[] chunk) {
+        mix(chunk, 0, chunk.length);
+      }
+
+      @Override
+      public void end() {
+        finish(length);
+        count();
+      }
+    };
   }
 
   @Override

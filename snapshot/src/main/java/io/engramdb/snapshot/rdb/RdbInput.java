@@ -69,6 +69,10 @@ final class RdbInput {
   private byte[] blob = EMPTY;
   private byte[] compressed = EMPTY;
   private int compressedSize;
+
+  /** The digits of the string that has begun, if it is stored as a number. */
+  private byte[] number = EMPTY;
+
   private LongConsumer progress = offset -> {};
   private ReadMemory memory = ReadMemory.UNLIMITED;
 
@@ -286,20 +290,58 @@ final class RdbInput {
 
   /** As {@link #readString()}, accounted as that buffer. */
   byte[] readString(Buffer use) throws IOException {
+    return readContent(use, readStringSize());
+  }
+
+  /** Begins a string, and returns its size. {@link #readContent} or {@link #readChunks} follows. */
+  int readStringSize() throws IOException {
     long length = beginString();
+    number = EMPTY;
     if (!encoded) {
-      int size = checkedSize(length, "a string");
+      return checkedSize(length, "a string");
+    }
+    if (length == LZF) {
+      return readCompressedSizes();
+    }
+    number = Decimal.bytes(readNumber((int) length));
+    return number.length;
+  }
+
+  byte[] readContent(Buffer use, int size) throws IOException {
+    if (number.length > 0) {
+      return number;
+    }
+    if (!stringWasCompressed) {
       memory.use(use, size);
       return readRaw(EMPTY, size);
     }
-    if (length != LZF) {
-      return Decimal.bytes(readNumber((int) length));
-    }
-    int size = readCompressed();
+    readCompressedBytes();
     memory.use(use, size);
     byte[] string = new byte[size];
     decompress(string, size);
     return string;
+  }
+
+  /** For a string that is longer than any number. */
+  void readChunks(int size, StringSink sink) throws IOException {
+    memory.use(Buffer.STRING, size);
+    if (stringWasCompressed) {
+      if (!new LzfChunks(this, compressedSize, size, sink).decompress()) {
+        throw damagedCompression();
+      }
+      return;
+    }
+    for (int left = size; left > 0; left -= StringSink.CHUNK_BYTES) {
+      byte[] chunk = new byte[Math.min(left, StringSink.CHUNK_BYTES)];
+      readFully(chunk, 0, chunk.length);
+      sink.add(chunk);
+    }
+  }
+
+  void readFully(byte[] target, int offset, int size) throws IOException {
+    for (int filled = 0; filled < size; ) {
+      filled += readSome(target, offset + filled, size - filled);
+    }
   }
 
   /**
@@ -314,7 +356,8 @@ final class RdbInput {
       return blob.length;
     }
     if (encoded) {
-      int size = readCompressed();
+      int size = readCompressedSizes();
+      readCompressedBytes();
       beforeBlob(size);
       if (blob.length < size) {
         blob = new byte[size];
@@ -410,8 +453,8 @@ final class RdbInput {
     return (int) length;
   }
 
-  /** Reads the compressed form and returns the size of what it stands for. */
-  private int readCompressed() throws IOException {
+  /** Reads both sizes of a compressed string, and returns that of what it stands for. */
+  private int readCompressedSizes() throws IOException {
     long from = readLength();
     long to = readLength();
     int size = checkedSize(from, "a compressed string");
@@ -419,15 +462,22 @@ final class RdbInput {
     if (to > (long) Lzf.MAX_EXPANSION * size) {
       throw fault(RdbFault.MALFORMED, stringOffset, from + " compressed bytes can't become " + to);
     }
-    memory.use(Buffer.COMPRESSED, size);
-    compressed = readRaw(compressed, size);
     compressedSize = size;
     return result;
   }
 
+  private void readCompressedBytes() throws IOException {
+    memory.use(Buffer.COMPRESSED, compressedSize);
+    compressed = readRaw(compressed, compressedSize);
+  }
+
+  private RdbException damagedCompression() {
+    return fault(RdbFault.MALFORMED, stringOffset, "a compressed string is damaged");
+  }
+
   private void decompress(byte[] target, int size) throws RdbException {
     if (!Lzf.decompress(compressed, compressedSize, target, size)) {
-      throw fault(RdbFault.MALFORMED, stringOffset, "a compressed string is damaged");
+      throw damagedCompression();
     }
     if (compressed.length > MAX_KEPT_SIZE_BYTES) {
       compressed = EMPTY;

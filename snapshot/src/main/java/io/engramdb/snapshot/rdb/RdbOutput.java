@@ -65,6 +65,10 @@ final class RdbOutput {
     this.buffer = new byte[Math.max(MIN_BUFFER_SIZE_BYTES, bufferSizeBytes)];
   }
 
+  boolean compresses() {
+    return compresses;
+  }
+
   /** Bytes since the beginning. */
   long sizeBytes() {
     return written + at;

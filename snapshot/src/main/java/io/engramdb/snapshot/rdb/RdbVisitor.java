@@ -77,6 +77,21 @@ public interface RdbVisitor {
   /** A string. */
   void string(RdbKey key, byte[] value) throws IOException;
 
+  /** Whether a reader should pass long strings to {@link #beginString}. */
+  default boolean prefersChunks() {
+    return false;
+  }
+
+  /**
+   * A string that is longer than a chunk begins; the key stays valid until the sink has ended. By
+   * default the chunks are joined for {@link #string}.
+   *
+   * @param length from a reader only a claim, until the chunks have arrived
+   */
+  default StringSink beginString(RdbKey key, int length) throws IOException {
+    return new JoiningSink(this, key, length);
+  }
+
   /** The value of a module that the reader accepts; see {@link RdbReader#acceptModules}. */
   default void module(RdbKey key, ModuleData data) throws IOException {
     throw new RdbRefusal(

@@ -53,7 +53,7 @@ final class ValueReader {
       throw unknown(type);
     }
     switch (type) {
-      case RdbValueType.STRING -> visitor.string(key, take(input.readString()));
+      case RdbValueType.STRING -> string(key, visitor);
       case RdbValueType.LIST -> list(key, visitor);
       case RdbValueType.SET -> set(key, visitor);
       case RdbValueType.ZSET_TEXT -> sortedSet(key, visitor, true);
@@ -174,6 +174,18 @@ final class ValueReader {
       throw malformed(cursor, "a blob with elements says it has none");
     }
     return false;
+  }
+
+  private void string(RdbKey key, RdbVisitor visitor) throws IOException {
+    int size = input.readStringSize();
+    if (size <= 2 * StringSink.CHUNK_BYTES || !visitor.prefersChunks()) {
+      visitor.string(key, take(input.readContent(ReadMemory.Buffer.STRING, size)));
+      return;
+    }
+    count(size);
+    StringSink sink = visitor.beginString(key, size);
+    input.readChunks(size, sink);
+    sink.end();
   }
 
   private byte[] readUnique(String what) throws IOException {

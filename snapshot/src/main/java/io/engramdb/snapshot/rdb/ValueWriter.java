@@ -108,6 +108,23 @@ abstract class ValueWriter implements RdbVisitor {
     output.writeString(value);
   }
 
+  /** Compression needs the whole string, because the size of the result precedes it. */
+  @Override
+  public final boolean prefersChunks() {
+    return !output.compresses();
+  }
+
+  @Override
+  public final StringSink beginString(RdbKey key, int length) throws IOException {
+    if (output.compresses()) {
+      return new JoiningSink(this, key, length);
+    }
+    Invariant.check(form == Form.NONE, "a value begins within another one");
+    writePrefix(key, RdbValueType.STRING);
+    output.writeLength(length);
+    return chunk -> output.writeRaw(chunk, chunk.length);
+  }
+
   @Override
   public final void module(RdbKey key, ModuleData data) throws IOException {
     largeModule(key, data.module(), data.encodingVersion(), ModuleItems.of(data.items()));
