@@ -82,6 +82,20 @@ public final class Xxh3 {
         : merged(sums(in, length), 11, length * PRIME64_1);
   }
 
+  /** As {@link #hash64(byte[], int)}. A chunk consists of whole stripes. */
+  public static long hash64(ChunkedBytes in) {
+    int length = in.length();
+    if (length <= LARGE_BYTES) {
+      return hash64(in.toArray(0, length), length);
+    }
+    long[] sums = initialSums();
+    for (int at = 0; at < length - STRIPE_BYTES; at += STRIPE_BYTES) {
+      addStripe(sums, in.chunkAt(at), at % ChunkedBytes.CHUNK_BYTES, at / STRIPE_BYTES);
+    }
+    addLastStripe(sums, in.toArray(length - STRIPE_BYTES, STRIPE_BYTES), 0);
+    return merged(sums, 11, length * PRIME64_1);
+  }
+
   private static long hashSmall(byte[] in, int length) {
     if (length > 8) {
       long low = read64(in, 0) ^ read64(SECRET, 24) ^ read64(SECRET, 32);
@@ -242,19 +256,31 @@ public final class Xxh3 {
 
   /** Stripes of 64 bytes into eight sums, which are scrambled behind each block. */
   private static long[] sums(byte[] in, int length) {
-    long[] sums = {
-      PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1
-    };
-    // The last stripe ends with the input and may overlap the one before.
+    long[] sums = initialSums();
     int stripes = (length - 1) / STRIPE_BYTES;
     for (int i = 0; i < stripes; i++) {
-      accumulate(sums, in, i * STRIPE_BYTES, i % STRIPES_PER_BLOCK * SECRET_STEP);
-      if (i % STRIPES_PER_BLOCK == STRIPES_PER_BLOCK - 1) {
-        scramble(sums);
-      }
+      addStripe(sums, in, i * STRIPE_BYTES, i);
     }
-    accumulate(sums, in, length - STRIPE_BYTES, SECRET.length - STRIPE_BYTES - 7);
+    addLastStripe(sums, in, length - STRIPE_BYTES);
     return sums;
+  }
+
+  private static long[] initialSums() {
+    return new long[] {
+      PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1
+    };
+  }
+
+  private static void addStripe(long[] sums, byte[] in, int at, int number) {
+    accumulate(sums, in, at, number % STRIPES_PER_BLOCK * SECRET_STEP);
+    if (number % STRIPES_PER_BLOCK == STRIPES_PER_BLOCK - 1) {
+      scramble(sums);
+    }
+  }
+
+  /** The last stripe ends with the input and may overlap the one before. */
+  private static void addLastStripe(long[] sums, byte[] in, int at) {
+    accumulate(sums, in, at, SECRET.length - STRIPE_BYTES - 7);
   }
 
   private static long merged(long[] sums, int secretAt, long start) {

@@ -1,5 +1,7 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.ChunkedBytes;
+
 /**
  * Takes what must be replicated: canonical commands with absolute times and explicit members. What
  * one command, transaction or script records is applied whole or not at all.
@@ -19,6 +21,9 @@ public interface EffectRecorder {
   default void argument(byte[] bytes) {
     argument(bytes, 0, bytes.length);
   }
+
+  /** A long string. The caller keeps its pin. */
+  void argument(ChunkedBytes.Pin string);
 
   /** A number in decimal. */
   void argument(long value);
@@ -52,6 +57,9 @@ public interface EffectRecorder {
 
         @Override
         public void argument(byte[] buffer, int offset, int length) {}
+
+        @Override
+        public void argument(ChunkedBytes.Pin string) {}
 
         @Override
         public void argument(long value) {}

@@ -2,6 +2,7 @@ package io.engramdb.node.command;
 
 import static io.engramdb.node.command.ReplyPages.PAGE_BYTES;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ReplyPages.Page;
 import java.util.ArrayDeque;
@@ -174,6 +175,23 @@ public final class ReplyBuffer {
     } else {
       System.arraycopy(bytes, offset, reserve(length), end, length);
       end += length;
+    }
+  }
+
+  /** As {@link #append(byte[], int, int)}, for a part of a long string. */
+  public void append(ChunkedBytes bytes, int from, int length) {
+    if (length < PAGE_BYTES || store == null) {
+      byte[] tail = reserve(length);
+      bytes.copyTo(from, tail, end, length);
+      end += length;
+      return;
+    }
+    checkLimit(length);
+    sealTail();
+    for (int done = 0; done < length; done += PAGE_BYTES) {
+      int count = Math.min(PAGE_BYTES, length - done);
+      pages.addLast(store.of(bytes, from + done, count, inCommand));
+      pagedBytes += count;
     }
   }
 

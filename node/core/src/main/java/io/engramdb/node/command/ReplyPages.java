@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget.Use;
 import java.util.Arrays;
@@ -82,6 +83,24 @@ public final class ReplyPages {
     }
     reserve(length, refusable);
     Page page = new Page(Arrays.copyOfRange(source, offset, offset + length), checksum);
+    byChecksum.put(checksum, page);
+    return page;
+  }
+
+  /** As {@link #of(byte[], int, int, boolean)}, for a part of a long string. */
+  Page of(ChunkedBytes source, int from, int length, boolean refusable) {
+    crc.reset();
+    source.forEach(from, length, crc::update);
+    int checksum = (int) crc.getValue();
+    Page known = byChecksum.get(checksum);
+    if (known != null
+        && known.bytes.length == length
+        && source.matches(from, known.bytes, 0, length)) {
+      known.references++;
+      return known;
+    }
+    reserve(length, refusable);
+    Page page = new Page(source.toArray(from, length), checksum);
     byChecksum.put(checksum, page);
     return page;
   }

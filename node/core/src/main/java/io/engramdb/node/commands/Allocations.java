@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
@@ -13,9 +14,6 @@ final class Allocations {
   /** A small object and the reference to it in a growing list or table. */
   private static final int ITEM_BYTES = 40;
 
-  /** A string that grows gets as much spare room as it has content, up to this. */
-  private static final int MAX_STRING_SPARE_BYTES = 1 << 20;
-
   private Allocations() {}
 
   /** Reserves a temporary copy of an element in a collection. */
@@ -28,21 +26,31 @@ final class Allocations {
     memory.reserve(count * ITEM_BYTES);
   }
 
+  /** The string in one array. A copy stays reserved. */
+  static StringValue flat(CommandMemory memory, StringValue string) {
+    if (string.chunks() != null) {
+      element(memory, string.length());
+    }
+    return string.flat();
+  }
+
   /** Call before a string is created or changed in place, to have at least that length. */
   static void string(
-      ExecutionContext cx, @Nullable Entry entry, @Nullable StringValue present, long length) {
-    CommandMemory memory = cx.memory();
-    int capacity = present == null ? 0 : present.array().length;
-    boolean copies = entry != null && present != null && cx.db().editWouldCopy(entry, present);
-    long copy = copies ? HeapCost.ofArray(capacity) : 0;
-    if (length <= capacity) {
-      memory.replace(copy);
-      return;
-    }
-    long spare = present == null ? 0 : Math.min(length, MAX_STRING_SPARE_BYTES);
-    long larger = HeapCost.ofArray(length + spare);
-    memory.keep(larger - capacity);
-    memory.replace(copy + larger);
+      ExecutionContext cx, @Nullable StringValue present, long length, long copiedBytes) {
+    long growth = present == null ? ChunkedBytes.heapBytesOf(length) : present.growthBytes(length);
+    cx.memory().keep(growth);
+    cx.memory().replace(copiedBytes);
+    cx.memory().require(growth + copiedBytes);
+  }
+
+  /** As above, for a write to one range, which may lie after the string's end. */
+  static void stringRange(
+      ExecutionContext cx,
+      @Nullable Entry entry,
+      @Nullable StringValue present,
+      long from,
+      long to) {
+    string(cx, present, to, entry == null ? 0 : cx.db().copiedByWrite(entry, from, to));
   }
 
   /** Refuses a client's command that would make a string longer than this heap allows. */

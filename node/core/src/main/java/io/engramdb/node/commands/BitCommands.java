@@ -16,8 +16,8 @@ import static io.engramdb.node.command.Replication.VERBATIM;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.FeatureVersion;
-import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -35,6 +35,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.BitOps;
 import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.StringBits;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class BitCommands implements CommandFamily {
   private static final Set<BitOps.Operation> KNOWN_TO_ALL =
       EnumSet.of(
           BitOps.Operation.AND, BitOps.Operation.OR, BitOps.Operation.XOR, BitOps.Operation.NOT);
-  private static final byte[] NOTHING = {};
+  private static final StringValue NOTHING = StringValue.zeros(0);
 
   private final ValueLimits limits;
 
@@ -138,19 +139,29 @@ final class BitCommands implements CommandFamily {
     return offset;
   }
 
-  /** The string to change, at least that long, announced as edited; made if there is none. */
-  static StringValue edit(ExecutionContext cx, Args args, @Nullable Entry entry, int length) {
+  /**
+   * The string to change, at least that long, announced as edited; made if there is none.
+   *
+   * @param copiedBytes see {@link #copiedByWrite}
+   */
+  static StringValue edit(
+      ExecutionContext cx, Args args, @Nullable Entry entry, int length, long copiedBytes) {
     Allocations.checkStringLength(cx, length);
-    Allocations.string(cx, entry, Typed.string(entry), length);
-    if (entry == null) {
-      StringValue string = StringValue.zeros(length);
+    StringValue string = Typed.string(entry);
+    Allocations.string(cx, string, length, copiedBytes);
+    if (entry == null || string == null) {
+      string = StringValue.zeros(length);
       cx.db().add(args.array(), args.offset(1), args.length(1), string);
       return string;
     }
-    StringValue string = (StringValue) entry.value();
     cx.db().edit(entry, string);
     string.growTo(length);
     return string;
+  }
+
+  /** What writing a field of bits would copy, because a snapshot reads it. */
+  static long copiedByWrite(ExecutionContext cx, @Nullable Entry entry, long offset, int bits) {
+    return entry == null ? 0 : cx.db().copiedByWrite(entry, offset >> 3, (offset + bits + 7) >> 3);
   }
 
   /** {@code SETBIT key offset 0|1} / the old bit / effects: verbatim if it changes / O(1). */
@@ -161,27 +172,28 @@ final class BitCommands implements CommandFamily {
       throw NOT_A_BIT;
     }
     Entry entry = Typed.find(cx, args, 1);
-    ByteRange string = Typed.stringBytes(entry);
     int at = (int) (offset >> 3);
-    int old = bitAt(string, offset);
+    int old = bitAt(entry, offset);
     reply.integer(old);
-    if (string == null || at >= string.length() || old != bit) {
-      edit(cx, args, entry, at + 1).putBits(offset, 1, bit);
+    if (at >= Typed.stringLength(entry) || old != bit) {
+      StringValue string = edit(cx, args, entry, at + 1, copiedByWrite(cx, entry, offset, 1));
+      StringBits.put(string, offset, 1, bit);
     }
   }
 
-  private static int bitAt(@Nullable ByteRange string, long offset) {
+  private static int bitAt(@Nullable Entry entry, long offset) {
     int at = (int) (offset >> 3);
-    if (string == null || at >= string.length()) {
+    if (entry == null || at >= Typed.stringLength(entry)) {
       return 0;
     }
-    return string.array()[string.offset() + at] >> 7 - (int) (offset & 7) & 1;
+    ByteRange piece = Typed.stringPiece(entry, at);
+    return piece.array()[piece.offset()] >> 7 - (int) (offset & 7) & 1;
   }
 
   /** {@code GETBIT key offset} / 0 or 1 / no effects / O(1). */
   private void getBit(ExecutionContext cx, Args args, ReplyWriter reply) {
     long offset = offset(cx, args, 2, 0);
-    reply.integer(bitAt(Typed.stringBytes(Typed.read(cx, args, 1)), offset));
+    reply.integer(bitAt(Typed.read(cx, args, 1), offset));
   }
 
   private static boolean isBits(Args args, int word) {
@@ -222,7 +234,7 @@ final class BitCommands implements CommandFamily {
     }
     long firstBit = bits ? from : from << 3;
     long lastBit = bits ? to : (to << 3) + 7;
-    reply.integer(BitOps.count(string.array(), firstBit, lastBit));
+    reply.integer(StringBits.count(string, firstBit, lastBit));
   }
 
   /**
@@ -256,7 +268,7 @@ final class BitCommands implements CommandFamily {
     }
     long firstBit = bits ? from : from << 3;
     long lastBit = bits ? to : (to << 3) + 7;
-    long found = BitOps.find(string.array(), bit == 1, firstBit, lastBit);
+    long found = StringBits.find(string, bit == 1, firstBit, lastBit);
     // Behind a string without an explicit end there are zeros.
     reply.integer(found < 0 && bit == 0 && !ends ? (long) string.length() << 3 : found);
   }
@@ -268,7 +280,7 @@ final class BitCommands implements CommandFamily {
    */
   private static void bitOp(ExecutionContext cx, Args args, ReplyWriter reply) {
     BitOps.Operation operation = operation(args);
-    List<ByteRange> sources = new ArrayList<>(args.count() - 3);
+    List<StringValue> sources = new ArrayList<>(args.count() - 3);
     int length = 0;
     for (int i = 3; i < args.count(); i++) {
       Entry entry = Typed.read(cx, args, i);
@@ -277,7 +289,7 @@ final class BitCommands implements CommandFamily {
         // A short string is copied out of the arena.
         Allocations.element(cx.memory(), entry.stringLength());
       }
-      sources.add(source == null ? ByteRange.of(NOTHING) : source.range());
+      sources.add(source == null ? NOTHING : source);
       length = source == null ? length : Math.max(length, source.length());
     }
     reply.integer(length);
@@ -290,12 +302,11 @@ final class BitCommands implements CommandFamily {
       return;
     }
     if (!KNOWN_TO_ALL.contains(operation)) {
-      // These need a second array, and are logged as their result.
-      cx.memory().reserve(HeapCost.ofArray(length));
+      // These are logged as their result.
+      cx.memory().reserve(ChunkedBytes.heapBytesOf(length));
     }
-    cx.memory().grow(HeapCost.ofArray(length));
-    StringValue result = StringValue.zeros(length);
-    BitOps.combine(operation, result.array(), length, sources);
+    cx.memory().grow(ChunkedBytes.heapBytesOf(length));
+    StringValue result = StringBits.combine(operation, length, sources);
     cx.db().put(args.array(), args.offset(2), args.length(2), result);
     recordOperation(cx, args, operation, result);
   }
@@ -309,7 +320,13 @@ final class BitCommands implements CommandFamily {
     } else {
       cx.effects().begin(cx.db().index(), EffectWords.SET, 2);
       cx.effects().argument(args, 2);
-      cx.effects().argument(result.array(), 0, result.length());
+      if (result.chunks() instanceof ChunkedBytes chunks) {
+        try (ChunkedBytes.Pin pin = chunks.pin()) {
+          cx.effects().argument(pin);
+        }
+      } else {
+        cx.effects().argument(result.array(), 0, result.length());
+      }
     }
   }
 

@@ -6,7 +6,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.value.BitOps;
+import io.engramdb.node.engine.value.StringBits;
 import io.engramdb.node.engine.value.StringValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,9 +53,7 @@ final class BitField {
     }
 
     long read(@Nullable StringValue string) {
-      return string == null
-          ? 0
-          : signExtended(BitOps.get(string.array(), string.length(), offset, bits));
+      return string == null ? 0 : signExtended(StringBits.get(string, offset, bits));
     }
 
     /** The greatest number that the field can hold. */
@@ -187,7 +185,7 @@ final class BitField {
     boolean edited = false;
     int length = (int) (lastBit >> 3) + 1;
     if (lastBit >= 0 && (string == null || string.length() < length)) {
-      string = BitCommands.edit(cx, args, entry, length);
+      string = BitCommands.edit(cx, args, entry, length, copiedByWrites(cx, entry, operations));
       edited = true;
     }
     reply.array(operations.size());
@@ -209,11 +207,23 @@ final class BitField {
       reply.integer(set ? old : fitted);
       if (fitted != old && string != null) {
         if (!edited) {
-          string = BitCommands.edit(cx, args, entry, length);
+          string = BitCommands.edit(cx, args, entry, length, copiedByWrites(cx, entry, operations));
           edited = true;
         }
-        string.putBits(operation.offset, operation.bits, fitted);
+        StringBits.put(string, operation.offset, operation.bits, fitted);
       }
     }
+  }
+
+  /** Counts a chunk once for each field in it, but no more than the whole string. */
+  private static long copiedByWrites(
+      ExecutionContext cx, @Nullable Entry entry, List<Operation> operations) {
+    long bytes = 0;
+    for (Operation operation : operations) {
+      if (operation.action != Action.GET) {
+        bytes += BitCommands.copiedByWrite(cx, entry, operation.offset, operation.bits);
+      }
+    }
+    return entry == null || bytes == 0 ? 0 : Math.min(bytes, entry.sizeBytes());
   }
 }

@@ -213,7 +213,7 @@ final class BoundedIncrement {
     if (string == null) {
       return BigDecimal.ZERO;
     }
-    var parsed = ExtendedFloat.parse(string.array(), 0, string.length());
+    var parsed = ExtendedFloat.parse(string);
     if (parsed.kind() == ExtendedFloat.Kind.INFINITE) {
       throw INFINITE_VALUE;
     }

@@ -343,8 +343,8 @@ final class DebugCommands implements CommandFamily {
                 entry.keyRange().length(),
                 entry.keyRange().length(),
                 string.length(),
-                string.array().length - string.length(),
-                string.array().length));
+                string.capacity() - string.length(),
+                string.capacity()));
   }
 
   private void structure(

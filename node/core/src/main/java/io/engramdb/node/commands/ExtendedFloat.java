@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.engine.value.StringValue;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -70,6 +71,13 @@ public final class ExtendedFloat {
     return rounded.abs().compareTo(GREATEST) > 0
         ? Parsed.INVALID
         : new Parsed(Kind.FINITE, rounded);
+  }
+
+  /** As {@link #parse(byte[], int, int)}. */
+  static Parsed parse(StringValue string) {
+    return string.length() > MAX_TEXT_BYTES
+        ? Parsed.INVALID
+        : parse(string.array(), 0, string.length());
   }
 
   /** As {@link #parse}, without the rounding, which takes most of its time. */

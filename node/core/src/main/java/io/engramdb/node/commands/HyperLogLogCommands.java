@@ -114,8 +114,8 @@ public final class HyperLogLogCommands implements CommandFamily {
         .add(ON_ANCHOR, Restriction.NONE);
   }
 
-  private static @Nullable StringValue valueOf(@Nullable Entry entry) {
-    StringValue string = uncheckedValueOf(entry);
+  private static @Nullable StringValue valueOf(ExecutionContext cx, @Nullable Entry entry) {
+    StringValue string = uncheckedValueOf(cx, entry);
     if (string != null) {
       checkWhole(string);
     }
@@ -129,12 +129,18 @@ public final class HyperLogLogCommands implements CommandFamily {
   }
 
   /** The value, which may be damaged. */
-  private static @Nullable StringValue uncheckedValueOf(@Nullable Entry entry) {
+  private static @Nullable StringValue uncheckedValueOf(
+      ExecutionContext cx, @Nullable Entry entry) {
     StringValue string = Typed.string(entry);
-    if (string != null && !HyperLogLog.isOne(string)) {
+    return string == null ? null : flatValueOf(cx, string);
+  }
+
+  /** Only a very long sparse value has chunks. An edit stores the flat copy in its place. */
+  private static StringValue flatValueOf(ExecutionContext cx, StringValue string) {
+    if (!HyperLogLog.isOne(string)) {
       throw NOT_ONE;
     }
-    return string;
+    return Allocations.flat(cx.memory(), string);
   }
 
   /** A value that was loaded or restored is in the arena, and {@link #valueOf} would copy it. */
@@ -184,7 +190,7 @@ public final class HyperLogLogCommands implements CommandFamily {
       reply.integer(0);
       return;
     }
-    StringValue string = valueOf(entry);
+    StringValue string = valueOf(cx, entry);
     boolean wasDense = string != null && HyperLogLog.isDense(string);
     boolean changed = string == null;
     StringValue target = string == null ? create(cx, args) : string;
@@ -194,7 +200,7 @@ public final class HyperLogLogCommands implements CommandFamily {
       int value = HyperLogLog.valueOf(hash);
       if (HyperLogLog.get(target, register) < value) {
         if (!changed && entry != null) {
-          edit(cx, entry, target);
+          cx.db().edit(entry, target);
           changed = true;
         }
         HyperLogLog.raise(target, register, value, sparseBytes(cx));
@@ -215,7 +221,7 @@ public final class HyperLogLogCommands implements CommandFamily {
     if (args.count() > 2) {
       byte[] registers = new byte[HyperLogLog.REGISTERS];
       for (int i = 1; i < args.count(); i++) {
-        StringValue string = valueOf(Typed.read(cx, args, i));
+        StringValue string = valueOf(cx, Typed.read(cx, args, i));
         if (string != null) {
           HyperLogLog.mergeInto(registers, string);
         }
@@ -230,7 +236,7 @@ public final class HyperLogLogCommands implements CommandFamily {
       return;
     }
     // As in Redis, a count that is cached holds whatever the registers are.
-    StringValue string = uncheckedValueOf(entry);
+    StringValue string = uncheckedValueOf(cx, entry);
     if (entry == null || string == null) {
       reply.integer(0);
       return;
@@ -242,7 +248,7 @@ public final class HyperLogLogCommands implements CommandFamily {
       // A replica is what the log says: its own counting must leave no trace.
       // Nor may a region's, or its string would differ from that of the others.
       if (cx.keyspaces().expiryMode() != ExpiryMode.REPLICA_READ && cx.operations() == null) {
-        edit(cx, entry, string);
+        cx.db().edit(entry, string);
         HyperLogLog.cache(string, count);
         cx.effects().record(cx.client().database, PFCOUNT, args.copy(1));
       }
@@ -257,9 +263,10 @@ public final class HyperLogLogCommands implements CommandFamily {
   private void pfMerge(ExecutionContext cx, Args args, ReplyWriter reply) {
     byte[] registers = new byte[HyperLogLog.REGISTERS];
     boolean dense = false;
-    valueOf(Typed.read(cx, args, 1));
+    valueOf(cx, Typed.read(cx, args, 1));
     for (int i = 2; i < args.count(); i++) {
-      StringValue source = cx.runsOperation() ? sentAt(args, i) : valueOf(Typed.read(cx, args, i));
+      StringValue source =
+          cx.runsOperation() ? sentAt(cx, args, i) : valueOf(cx, Typed.read(cx, args, i));
       if (source != null) {
         dense |= HyperLogLog.isDense(source);
         HyperLogLog.mergeInto(registers, source);
@@ -269,12 +276,12 @@ public final class HyperLogLogCommands implements CommandFamily {
       RegionReports.report(cx, PFMERGE, args.copy(1), List.of(unionOf(registers, dense)));
     }
     Entry entry = Typed.find(cx, args, 1);
-    StringValue target = valueOf(entry);
+    StringValue target = valueOf(cx, entry);
     boolean wasDense = target != null && HyperLogLog.isDense(target);
     if (target == null || entry == null) {
       target = create(cx, args);
     } else {
-      edit(cx, entry, target);
+      cx.db().edit(entry, target);
     }
     if (dense) {
       HyperLogLog.toDense(target);
@@ -287,7 +294,7 @@ public final class HyperLogLogCommands implements CommandFamily {
     }
     HyperLogLog.invalidate(target);
     if (cx.runsOperation()) {
-      byte[][] words = {args.copy(1), target.range().copy(), EffectWords.KEEPTTL};
+      byte[][] words = {args.copy(1), target.toArray(), EffectWords.KEEPTTL};
       cx.effects().record(cx.client().database, EffectWords.SET, words);
     } else {
       record(cx, args, target, wasDense);
@@ -296,11 +303,9 @@ public final class HyperLogLogCommands implements CommandFamily {
   }
 
   /** A region's operation has the union of the sources in place of their keys. */
-  private static StringValue sentAt(Args args, int word) {
-    StringValue string = new StringValue(args.array(), args.offset(word), args.length(word));
-    if (!HyperLogLog.isOne(string)) {
-      throw NOT_ONE;
-    }
+  private static StringValue sentAt(ExecutionContext cx, Args args, int word) {
+    StringValue string =
+        flatValueOf(cx, new StringValue(args.array(), args.offset(word), args.length(word)));
     checkWhole(string);
     return string;
   }
@@ -315,7 +320,7 @@ public final class HyperLogLogCommands implements CommandFamily {
         HyperLogLog.raise(union, i, registers[i], Long.MAX_VALUE);
       }
     }
-    return union.range().copy();
+    return union.toArray();
   }
 
   /**
@@ -327,7 +332,7 @@ public final class HyperLogLogCommands implements CommandFamily {
     if (entry == null) {
       throw NO_KEY;
     }
-    StringValue string = uncheckedValueOf(entry);
+    StringValue string = uncheckedValueOf(cx, entry);
     if (string == null) {
       throw NO_KEY;
     }
@@ -353,15 +358,10 @@ public final class HyperLogLogCommands implements CommandFamily {
     }
   }
 
-  private static void edit(ExecutionContext cx, Entry entry, StringValue string) {
-    cx.db().edit(entry, string);
-    string.beforeRawWrites();
-  }
-
   private static void makeDense(ExecutionContext cx, Args args, Entry entry, StringValue string) {
     checkWhole(string);
     if (!HyperLogLog.isDense(string)) {
-      edit(cx, entry, string);
+      cx.db().edit(entry, string);
       HyperLogLog.toDense(string);
       cx.effects().record(cx.client().database, PFDEBUG, TODENSE, args.copy(2));
     }

@@ -289,7 +289,10 @@ final class KeyCommands implements CommandFamily {
       RegionReports.deleting(cx, args, i);
       Entry entry = Typed.find(cx, args, i);
       if (entry != null) {
-        if (leavesToOthers && !entry.isCold() && entry.peekValue().elementCount() > FREED_AT_ONCE) {
+        if (leavesToOthers
+            && !entry.isCold()
+            && entry.stringObject() == null
+            && entry.peekValue().elementCount() > FREED_AT_ONCE) {
           cx.keyspaces().stats().lazilyFreed++;
         }
         cx.db().remove(entry);

@@ -192,7 +192,7 @@ final class LongestCommonSubsequence {
       throw LENGTH_OR_INDEXES;
     }
     reserve(cx, first == null ? 0 : first.length(), second == null ? 0 : second.length(), !length);
-    var common = new LongestCommonSubsequence(first, second, !length);
+    var common = new LongestCommonSubsequence(flat(cx, first), flat(cx, second), !length);
     if (length) {
       reply.integer(common.commonLength);
     } else if (indexes) {
@@ -224,5 +224,9 @@ final class LongestCommonSubsequence {
       throw NO_STRING;
     }
     return Typed.string(entry);
+  }
+
+  private static @Nullable StringValue flat(ExecutionContext cx, @Nullable StringValue string) {
+    return string == null ? null : Allocations.flat(cx.memory(), string);
   }
 }

@@ -80,7 +80,7 @@ public final class SortPattern {
       return null;
     }
     if (arrow == pattern.length) {
-      return entry.valueToRead() instanceof StringValue string ? copy(cx, string.range()) : null;
+      return entry.valueToRead() instanceof StringValue string ? copy(cx, string) : null;
     }
     if (entry.valueToRead() instanceof HashValue hash) {
       int field = arrow + 2;
@@ -93,5 +93,10 @@ public final class SortPattern {
   private static byte[] copy(ExecutionContext cx, ByteRange range) {
     Allocations.element(cx.memory(), range.length());
     return range.copy();
+  }
+
+  private static byte[] copy(ExecutionContext cx, StringValue string) {
+    Allocations.element(cx.memory(), string.length());
+    return string.toArray();
   }
 }

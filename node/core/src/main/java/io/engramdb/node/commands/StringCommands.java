@@ -24,6 +24,7 @@ import static io.engramdb.node.command.Traits.CHANGES;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ColdReads;
@@ -234,24 +235,35 @@ final class StringCommands implements CommandFamily {
 
   /** {@code GET key} / bulk, null if absent / no effects / O(1). */
   private static void get(ExecutionContext cx, Args args, ReplyWriter reply) {
-    replyWithString(Typed.readOne(cx, args), reply);
+    replyWithString(cx, Typed.readOne(cx, args), reply);
   }
 
-  private static void replyWithString(@Nullable Entry entry, ReplyWriter reply) {
+  private static void replyWithString(
+      ExecutionContext cx, @Nullable Entry entry, ReplyWriter reply) {
     if (entry != null && entry.isShortString()) {
       reply.bulk(entry.stringArray(), entry.stringOffset(), entry.stringLength());
     } else if (entry != null && entry.isCold() && entry.type() == ValueType.STRING) {
-      replyWith((StringValue) entry.valueToRead(), reply);
+      replyWith(cx, (StringValue) entry.valueToRead(), reply);
     } else {
-      replyWith(Typed.string(entry), reply);
+      replyWith(cx, Typed.string(entry), reply);
     }
   }
 
-  private static void replyWith(@Nullable StringValue string, ReplyWriter reply) {
+  private static void replyWith(
+      ExecutionContext cx, @Nullable StringValue string, ReplyWriter reply) {
     if (string == null) {
       reply.nil();
     } else {
-      reply.bulk(string.array(), 0, string.length());
+      replyWithRange(cx, string, 0, string.length(), reply);
+    }
+  }
+
+  private static void replyWithRange(
+      ExecutionContext cx, StringValue string, int from, int length, ReplyWriter reply) {
+    if (string.chunks() instanceof ChunkedBytes chunks) {
+      reply.bulk(chunks, from, length, cx.memory()::require);
+    } else {
+      reply.bulk(string.array(), from, length);
     }
   }
 
@@ -261,14 +273,13 @@ final class StringCommands implements CommandFamily {
     for (int i = 1; i < args.count(); i++) {
       Entry entry = Typed.read(cx, args, i);
       boolean isString = entry != null && entry.type() == ValueType.STRING;
-      replyWithString(isString ? entry : null, reply);
+      replyWithString(cx, isString ? entry : null, reply);
     }
   }
 
   /** {@code STRLEN key} / integer, 0 if absent / no effects / O(1). */
   private static void strLen(ExecutionContext cx, Args args, ReplyWriter reply) {
-    ByteRange string = Typed.stringBytes(Typed.read(cx, args, 1));
-    reply.integer(string == null ? 0 : string.length());
+    reply.integer(Typed.stringLength(Typed.read(cx, args, 1)));
   }
 
   /** {@code DIGEST key} / 16 hexadecimal digits, null if absent / no effects / O(bytes). */
@@ -288,18 +299,21 @@ final class StringCommands implements CommandFamily {
   private static void getRange(ExecutionContext cx, Args args, ReplyWriter reply) {
     long start = args.longAt(2);
     long end = args.longAt(3);
-    ByteRange string = Typed.stringBytes(Typed.read(cx, args, 1));
-    if (string == null || (start < 0 && end < 0 && start > end)) {
+    Entry entry = Typed.read(cx, args, 1);
+    int length = Typed.stringLength(entry);
+    if (entry == null || (start < 0 && end < 0 && start > end)) {
       reply.bulk(args.array(), 0, 0);
       return;
     }
-    int length = string.length();
     long first = Math.max(0, start < 0 ? length + start : start);
     long last = Math.min(length - 1, Math.max(0, end < 0 ? length + end : end));
     if (first > last || length == 0) {
       reply.bulk(args.array(), 0, 0);
+    } else if (entry.stringObject() instanceof StringValue string) {
+      replyWithRange(cx, string, (int) first, (int) (last - first + 1), reply);
     } else {
-      reply.bulk(string.array(), string.offset() + (int) first, (int) (last - first + 1));
+      ByteRange rest = Typed.stringPiece(entry, (int) first);
+      reply.bulk(rest.array(), rest.offset(), (int) (last - first + 1));
     }
   }
 
@@ -312,13 +326,13 @@ final class StringCommands implements CommandFamily {
     int offset = args.offset(valueWord);
     int length = args.length(valueWord);
     if (entry == null) {
-      StringValue value = new StringValue(array, offset, length);
+      StringValue value = new StringValue(array, offset, length, cx.keyspaces().chunkPool());
       return cx.db().add(array, args.offset(keyWord), args.length(keyWord), value);
     }
     if (entry.type() == ValueType.STRING) {
       cx.db().assign(entry, array, offset, length);
     } else {
-      cx.db().replace(entry, new StringValue(array, offset, length));
+      cx.db().replace(entry, new StringValue(array, offset, length, cx.keyspaces().chunkPool()));
     }
     return entry;
   }
@@ -339,7 +353,7 @@ final class StringCommands implements CommandFamily {
     SetOptions options = SetOptions.ofSet(cx, args);
     Entry entry = options.get ? Typed.read(cx, args, 1) : Typed.find(cx, args, 1);
     if (options.get) {
-      replyWith(Typed.string(entry), reply);
+      replyWith(cx, Typed.string(entry), reply);
     }
     if (!options.allows(args, entry)) {
       if (!options.get) {
@@ -483,14 +497,14 @@ final class StringCommands implements CommandFamily {
   /** {@code GETSET key value} / old value or null / effects: verbatim / O(1). */
   private static void getSet(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = Typed.read(cx, args, 1);
-    replyWith(Typed.string(entry), reply);
+    replyWith(cx, Typed.string(entry), reply);
     cx.db().clearExpiry(store(cx, entry, args, 1, 2));
   }
 
   /** {@code GETDEL key} / the value or null / effects: DEL if present / O(1). */
   private static void getDel(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = Typed.read(cx, args, 1);
-    replyWith(Typed.string(entry), reply);
+    replyWith(cx, Typed.string(entry), reply);
     if (entry != null) {
       EffectWords.delete(cx, args, 1);
       cx.db().remove(entry);
@@ -552,7 +566,7 @@ final class StringCommands implements CommandFamily {
       return;
     }
     options.resolveTime(cx, args, "getex");
-    replyWith(string, reply);
+    replyWith(cx, string, reply);
     if (options.expireAtMs != SetOptions.NO_TIME) {
       if (options.absoluteTime && options.expireAtMs <= cx.nowMs() && !cx.keepsExpired()) {
         EffectWords.delete(cx, args, 1);
@@ -581,7 +595,7 @@ final class StringCommands implements CommandFamily {
       return;
     }
     checkLength(cx, (long) string.length() + added);
-    Allocations.string(cx, entry, string, (long) string.length() + added);
+    Allocations.stringRange(cx, entry, string, string.length(), (long) string.length() + added);
     cx.db().edit(entry, string);
     string.append(args.array(), args.offset(2), added);
     reply.integer(string.length());
@@ -604,7 +618,7 @@ final class StringCommands implements CommandFamily {
       return;
     }
     checkLength(cx, offset > Long.MAX_VALUE - written ? Long.MAX_VALUE : offset + written);
-    Allocations.string(cx, entry, string, offset + written);
+    Allocations.stringRange(cx, entry, string, offset, offset + written);
     if (entry == null || string == null) {
       string = StringValue.zeros((int) offset + written);
       entry = cx.db().add(args.array(), args.offset(1), args.length(1), string);
@@ -676,7 +690,10 @@ final class StringCommands implements CommandFamily {
       return number(entry.stringArray(), entry.stringOffset(), entry.stringLength());
     }
     StringValue string = Objects.requireNonNull(Typed.string(entry));
-    return number(string.array(), 0, string.length());
+    if (!string.isLong()) {
+      throw CommandError.NOT_AN_INTEGER;
+    }
+    return string.longValue();
   }
 
   private static long number(byte[] array, int offset, int length) {
@@ -695,7 +712,7 @@ final class StringCommands implements CommandFamily {
     BigDecimal old = BigDecimal.ZERO;
     boolean infinite = false;
     if (string != null) {
-      var parsed = ExtendedFloat.parse(string.array(), 0, string.length());
+      var parsed = ExtendedFloat.parse(string);
       infinite = parsed.kind() == ExtendedFloat.Kind.INFINITE;
       old = finite(parsed);
     }

@@ -12,6 +12,7 @@ import io.engramdb.node.engine.value.SetValue;
 import io.engramdb.node.engine.value.SortedSetValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.StringValue;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Look-ups by a word of the request, and values as the type that a command works on. */
@@ -48,10 +49,13 @@ final class Typed {
     return cx.db().findOne(args.array(), args.offset(1), args.length(1));
   }
 
-  /** The string of an entry, null for no entry; WRONGTYPE otherwise. */
+  /** The string of an entry until its key is overwritten or removed, null for no entry. */
   static @Nullable StringValue string(@Nullable Entry entry) {
     if (entry == null) {
       return null;
+    }
+    if (entry.stringObject() instanceof StringValue string) {
+      return string;
     }
     if (entry.value() instanceof StringValue string) {
       return string;
@@ -59,13 +63,21 @@ final class Typed {
     throw CommandError.WRONG_TYPE;
   }
 
-  /** As {@link #string}, without a copy: for reading only, and until the next change. */
-  static @Nullable ByteRange stringBytes(@Nullable Entry entry) {
+  /** The length of {@link #string}, without a copy; 0 for no entry. */
+  static int stringLength(@Nullable Entry entry) {
     if (entry != null && entry.isShortString()) {
-      return entry.stringRange();
+      return entry.stringLength();
     }
     StringValue string = string(entry);
-    return string == null ? null : string.range();
+    return string == null ? 0 : string.length();
+  }
+
+  /** Bytes of {@link #string} from a position within it on, until the next change. No copy. */
+  static ByteRange stringPiece(Entry entry, int position) {
+    return entry.isShortString()
+        ? new ByteRange(
+            entry.stringArray(), entry.stringOffset() + position, entry.stringLength() - position)
+        : Objects.requireNonNull(string(entry)).pieceAt(position);
   }
 
   /** The hash of an entry, null for no entry; WRONGTYPE otherwise. */

@@ -1,10 +1,8 @@
 package io.engramdb.node.commands;
 
-import io.engramdb.node.base.Xxh3;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.value.StringValue;
-import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,7 @@ enum ValueCondition {
 
   /** The digest that DIGEST shows. */
   static String digest(StringValue string) {
-    return HexFormat.of().toHexDigits(Xxh3.hash64(string.array(), string.length()));
+    return HexFormat.of().toHexDigits(string.xxh3());
   }
 
   /**
@@ -57,15 +55,13 @@ enum ValueCondition {
   }
 
   private static boolean isEqual(StringValue string, Args args, int word) {
-    int from = args.offset(word);
-    int to = from + args.length(word);
-    return Arrays.equals(string.array(), 0, string.length(), args.array(), from, to);
+    return string.matches(args.array(), args.offset(word), args.length(word));
   }
 
   private static boolean hasDigest(StringValue string, Args args, int word) {
     if (args.length(word) != DIGEST_DIGITS) {
       throw NOT_A_DIGEST;
     }
-    return args.is(word, UPPER_CASE.toHexDigits(Xxh3.hash64(string.array(), string.length())));
+    return args.is(word, UPPER_CASE.toHexDigits(string.xxh3()));
   }
 }

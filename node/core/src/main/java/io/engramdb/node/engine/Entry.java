@@ -140,11 +140,28 @@ public final class Entry {
   /**
    * What the key holds. A string may be made for the caller: who changes it must give it to {@link
    * Keyspace#edit(Entry, StringValue)}. A cold value moves back into memory. For a collection, all
-   * handles of the key return the same object until the command ends.
+   * handles of the key return the same object until the command ends. The caller may keep a string
+   * beyond its key's life, so its chunks are never reused; see {@link #stringObject}.
    *
    * @throws ColdReadException if it cannot be read
    */
   public Value value() {
+    Value value = load();
+    if (value instanceof StringValue string) {
+      string.expose();
+    }
+    return value;
+  }
+
+  /**
+   * The resident string that the key holds as an object, or null. It becomes unusable when the key
+   * is overwritten or removed.
+   */
+  public @Nullable StringValue stringObject() {
+    return object() instanceof StringValue string ? string : null;
+  }
+
+  private Value load() {
     long at = address();
     if (records().isCold(at)) {
       return table.cold().loadForCommand(this);
@@ -157,9 +174,7 @@ public final class Entry {
       int end = offset + records().inlineLength(at);
       return StringValue.owning(Arrays.copyOfRange(records().stringArray(at), offset, end));
     }
-    return records().object(at) instanceof byte[] array
-        ? StringValue.owning(array)
-        : (Value) records().object(at);
+    return (Value) records().object(at);
   }
 
   private Value openCollection(long at) {
@@ -243,7 +258,7 @@ public final class Entry {
 
   /** Whether this very value is the key's. Flash gives a key an equal one in another object. */
   public boolean holds(Value value) {
-    return object() == value || (value instanceof StringValue string && object() == string.array());
+    return object() == value;
   }
 
   /** Whether the value is only on flash. */
@@ -304,11 +319,6 @@ public final class Entry {
     return new ByteRange(stringArray(), stringOffset(), stringLength());
   }
 
-  /** Whether the key holds a string that nothing else need be known of. */
-  boolean isPlainString() {
-    return isShortString() || object() instanceof byte[];
-  }
-
   /** Type of what the key holds. */
   public ValueType type() {
     long at = address();
@@ -318,7 +328,7 @@ public final class Entry {
     if (records().isCollection(at)) {
       return ValueCodec.typeOf(records().stringArray(at)[records().stringOffset(at)]);
     }
-    return isPlainString() ? ValueType.STRING : ((Value) records().object(at)).type();
+    return isShortString() ? ValueType.STRING : ((Value) records().object(at)).type();
   }
 
   /** The value's bin in {@link KeySizes}. Does not read a cold value. */
@@ -332,9 +342,7 @@ public final class Entry {
       return KeySizes.binOf(
           ValueLength.ofInline(records().stringArray(at), records().stringOffset(at)));
     }
-    Object value = records().object(at);
-    return KeySizes.binOf(
-        value instanceof byte[] string ? string.length : ValueLength.of((Value) value));
+    return KeySizes.binOf(ValueLength.of((Value) records().object(at)));
   }
 
   /** What TYPE answers. Does not read a cold value. */
@@ -375,12 +383,7 @@ public final class Entry {
   }
 
   private static long sizeBytes(Object value) {
-    if (value instanceof ColdHash) {
-      return ColdHash.HEAP_BYTES;
-    }
-    return value instanceof byte[] string
-        ? HeapSize.ofArray(string.length)
-        : ((Value) value).sizeBytes();
+    return value instanceof ColdHash ? ColdHash.HEAP_BYTES : ((Value) value).sizeBytes();
   }
 
   /** Estimated bytes of the key with its value, as if that were in memory. */
@@ -390,8 +393,8 @@ public final class Entry {
   }
 
   void setValue(Value value) {
-    if (value instanceof StringValue string && string.isPlain()) {
-      setString(string.array());
+    if (value instanceof StringValue string && stringBytes(string) >= 0) {
+      setString(string.array(), 0, string.length());
     } else {
       store(value);
       keepOpen(value);
@@ -408,21 +411,9 @@ public final class Entry {
     }
   }
 
-  /** Makes this array the value, or a copy of it. */
-  private void setString(byte[] string) {
-    if (string.length <= Records.MAX_STRING_BYTES) {
-      setString(string, 0, string.length);
-    } else {
-      moved(records().putObject(address(), string));
-    }
-  }
-
-  /** Makes a copy of these bytes the value. */
+  /** Makes a copy of a short string the value. */
   void setString(byte[] source, int offset, int length) {
-    moved(
-        length <= Records.MAX_STRING_BYTES
-            ? records().putString(address(), source, offset, length)
-            : records().putObject(address(), Arrays.copyOfRange(source, offset, offset + length)));
+    moved(records().putString(address(), source, offset, length));
   }
 
   void makeCold(@Nullable ColdHash summary) {
@@ -441,11 +432,6 @@ public final class Entry {
     return length <= Records.MAX_STRING_BYTES && records().isString(address());
   }
 
-  /** The array of a string that is an object of its own and plain, otherwise null. */
-  byte @Nullable [] longString() {
-    return object() instanceof byte[] string ? string : null;
-  }
-
   /** Keeps a string as an object, so that whoever has it may change it. */
   void openString(StringValue string) {
     moved(records().putObject(address(), string));
@@ -459,8 +445,8 @@ public final class Entry {
   void settle(boolean mayBeInUse) {
     Object edited = isInlineCollection() ? table.open.get(address) : object();
     if (edited instanceof StringValue string) {
-      if (string.isPlain()) {
-        setString(string.array());
+      if (stringBytes(string) >= 0) {
+        setString(string.array(), 0, string.length());
       }
     } else if (edited instanceof Value value) {
       if (mayBeInUse) {

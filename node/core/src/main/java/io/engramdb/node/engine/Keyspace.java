@@ -1,9 +1,12 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.ChunkPool;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.Keyspaces.SlotFunction;
 import io.engramdb.node.engine.dict.ByteHash;
+import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.DecimalLong;
 import io.engramdb.node.engine.value.HashValue;
@@ -557,7 +560,9 @@ public final class Keyspace {
     keys.valueIndexes.remove(entry);
     noteEdit(entry);
     forgetFields(entry);
+    StringValue old = entry.stringObject();
     entry.setValue(value);
+    recycle(old == value ? null : old);
     keys.valueIndexes.add(entry, value);
     meet(entry, value);
     owner.observer().ready(index, entry);
@@ -569,7 +574,7 @@ public final class Keyspace {
    */
   public void edit(Entry entry) {
     Invariant.check(!entry.isCold(), "an edit of a value that was not loaded");
-    Invariant.check(!entry.isPlainString(), "a string must be given to whoever edits it");
+    Invariant.check(!entry.isShortString(), "a string must be given to whoever edits it");
     changing(entry);
     owner.modules().beforeEdit(entry);
     editing(entry.object());
@@ -583,21 +588,31 @@ public final class Keyspace {
    */
   public void edit(Entry entry, StringValue string) {
     changing(entry);
-    noteEdit(entry);
-    if (owner.isKept(string.array())) {
-      string.leaveArray();
+    if (!entry.holds(string)) {
+      releasing(entry);
     }
+    noteEdit(entry);
     editing(string);
     entry.openString(string);
   }
 
   /**
-   * Whether {@link #edit(Entry, StringValue)} would copy the string. A running snapshot takes the
-   * entry now if it has not yet, because only that decides it.
+   * The heap that a write to this range of a resident string would copy. A running snapshot takes
+   * the entry now if it has not yet, because it may pin the string.
    */
-  public boolean editWouldCopy(Entry entry, StringValue string) {
-    saveFirst(entry);
-    return owner.isKept(string.array());
+  public long copiedByWrite(Entry entry, long from, long to) {
+    if (entry.stringObject() instanceof StringValue string
+        && string.chunks() instanceof ChunkedBytes chunks) {
+      saveFirst(entry);
+      return chunks.sharedBytes(from, to);
+    }
+    return 0;
+  }
+
+  private void recycle(@Nullable StringValue released) {
+    if (released != null && owner.chunkPool() != ChunkPool.NONE) {
+      released.recycle(owner.chunkPool());
+    }
   }
 
   /** Exchanges the string of a present key, in place if there is room; its expiry stays. */
@@ -613,18 +628,20 @@ public final class Keyspace {
       heedWaste();
       return;
     }
-    byte[] present = entry.longString();
-    if (present != null
-        && present.length == length
-        && !owner.isKept(present)
-        && (owner.undoLog == null || !owner.undoLog.retains(present))) {
+    StringValue present = entry.stringObject();
+    if (present != null && present.isOverwritable(length)) {
       noteOverwrite(entry);
-      System.arraycopy(source, offset, present, 0, length);
-    } else {
-      releasing(entry);
-      keys.valueIndexes.remove(entry);
-      noteEdit(entry);
+      present.overwrite(source, offset);
+      return;
+    }
+    releasing(entry);
+    keys.valueIndexes.remove(entry);
+    noteEdit(entry);
+    recycle(present);
+    if (length <= Records.MAX_STRING_BYTES) {
       entry.setString(source, offset, length);
+    } else {
+      entry.setValue(new StringValue(source, offset, length, owner.chunkPool()));
     }
   }
 
@@ -677,15 +694,11 @@ public final class Keyspace {
    * Lets other databases use the entry's value under a {@code ValueLoan}. Run the result when the
    * loan has ended, before the end of the command: it weighs and indexes the value again.
    */
-  public Runnable lend(Entry entry, Value value) {
+  public Runnable lend(Entry entry) {
     long bytes = keys.discharge(entry);
     editedBytes += bytes;
     forgetFields(entry);
     return () -> {
-      if (value instanceof StringValue) {
-        // It may have left its array to a snapshot.
-        entry.setValue(value);
-      }
       editedBytes -= bytes;
       keys.charge(entry);
       indexFields(entry);
@@ -764,6 +777,7 @@ public final class Keyspace {
     dropExpiry(entry);
     forgetFields(entry);
     perSlot.addKey(entry, -1);
+    recycle(entry.stringObject());
     keys.remove(entry);
     heedWaste();
   }

@@ -1,14 +1,13 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.FeatureGate;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.SlotSet;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.WeakHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +52,7 @@ public final class Keyspaces {
   /** Null unless the running batch may be undone. */
   @Nullable UndoLog undoLog;
 
-  /** Arrays of strings that somebody reads for longer than a command; few and large. */
-  private final Map<byte[], Boolean> keptStrings = new WeakHashMap<>();
+  private ChunkPool chunkPool = ChunkPool.NONE;
 
   // What it decides is logged as its result, or concerns this node alone.
   private final RandomGenerator random = new SplittableRandom(0);
@@ -293,22 +291,14 @@ public final class Keyspaces {
     busy = database;
   }
 
-  /**
-   * Keeps the bytes of a string as they are, also for other threads, until {@link #releaseStrings}:
-   * the first command that would overwrite them gets a copy. Meant for few and large ones.
-   */
-  public void keepString(byte[] array) {
-    keptStrings.put(array, true);
+  /** From now on, removed strings leave their chunks to new ones. */
+  public void reuseChunks(MemoryBudget budget) {
+    chunkPool = new ChunkPool(budget.heapBytes());
+    budget.track(MemoryBudget.Use.ARENA_SPARE, chunkPool::heapBytes);
   }
 
-  /** Nobody reads what was kept by {@link #keepString} any more. */
-  public void releaseStrings() {
-    keptStrings.clear();
-  }
-
-  /** Whether a change of this string has to copy it first. */
-  public boolean isKept(byte[] array) {
-    return !keptStrings.isEmpty() && keptStrings.containsKey(array);
+  public ChunkPool chunkPool() {
+    return chunkPool;
   }
 
   public long nowMs() {

@@ -2,7 +2,6 @@ package io.engramdb.node.engine;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
-import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueLoan;
@@ -60,7 +59,7 @@ public final class UndoLog {
   private final Keyspaces keyspaces;
   private final Map<DatabaseKey, Image> images = new LinkedHashMap<>();
 
-  /** The images by the value or array that commands can still reach, also under another key. */
+  /** The images by the value that commands can still reach, also under another key. */
   private final IdentityHashMap<Object, Image> shared = new IdentityHashMap<>(2);
 
   private final List<ValueLoan> loans = new ArrayList<>(0);
@@ -147,15 +146,11 @@ public final class UndoLog {
     if (!(stored instanceof Value value)) {
       return;
     }
-    Object identity =
-        value instanceof StringValue string && !shared.containsKey(value) ? string.array() : value;
-    Image image = shared.get(identity);
+    Image image = shared.get(value);
     if (image == null || image.survivesEdits) {
       return;
     }
     image.survivesEdits = true;
-    // A plain string has been only an array so far.
-    shared.put(value, image);
     ValueLoan loan = ValueLoan.begin(value, bytes -> loanGrows(image, bytes));
     if (loan != null) {
       image.value = value;
@@ -194,11 +189,6 @@ public final class UndoLog {
       heapBytes += image.sharedBytes - accountedBytes;
       image.sharedBytes = accountedBytes;
     }
-  }
-
-  /** Whether an image needs the bytes of this string. */
-  boolean retains(byte[] string) {
-    return shared.containsKey(string);
   }
 
   private void grow(long bytes) {

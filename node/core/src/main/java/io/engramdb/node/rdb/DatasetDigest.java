@@ -100,7 +100,10 @@ public final class DatasetDigest extends KeyVisitor {
     mix(bigEndian(typeNumber(value)));
     // RDB events would copy the elements of these types, and the heap may have no room for that.
     switch (value) {
-      case StringValue string -> mix(string.array(), 0, string.length());
+      case StringValue string -> {
+        string.forEach(sha1::update);
+        mixUpdates();
+      }
       case ListValue list -> list.forEach(sequence);
       case StreamValue stream -> stream.visitRange(StreamId.MIN, StreamId.MAX, 0, sequence);
       case SetValue _, SortedSetValue _, HashValue _ -> unordered(value);
@@ -154,6 +157,10 @@ public final class DatasetDigest extends KeyVisitor {
 
   private void mix(byte[] array, int offset, int length) {
     sha1.update(array, offset, length);
+    mixUpdates();
+  }
+
+  private void mixUpdates() {
     combine(digest, sha1.digest());
     digest = sha1.digest(digest);
   }

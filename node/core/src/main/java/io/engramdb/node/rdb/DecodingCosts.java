@@ -9,6 +9,7 @@ import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.ReadMemory;
 import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamProducers;
+import io.engramdb.snapshot.rdb.StringSink;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Reserves the memory for decoding a payload as the need arises: the largest size of each buffer of
  * the reader, and the value so far with its next element. It must receive each element before the
- * loader does. A string value takes over the reader's array, so it costs nothing more.
+ * loader does. A string value takes over the reader's arrays, so it costs nothing more.
  */
 @NullMarked
 final class DecodingCosts extends KeyVisitor implements ReadMemory {
@@ -67,6 +68,16 @@ final class DecodingCosts extends KeyVisitor implements ReadMemory {
 
   @Override
   protected void begin(RdbKey key, Kind kind, long count) {}
+
+  @Override
+  public boolean prefersChunks() {
+    return true;
+  }
+
+  @Override
+  public StringSink beginString(RdbKey key, int length) {
+    return _ -> {};
+  }
 
   @Override
   public long wholeModuleBytes(String module) {

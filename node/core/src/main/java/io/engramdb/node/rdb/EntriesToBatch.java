@@ -40,7 +40,7 @@ public final class EntriesToBatch {
   /** Returns false, and adds nothing, if the entry is cold, large or of another type. */
   public boolean add(int database, Entry entry, long expireAtMs) throws IOException {
     ByteRange name = entry.keyRange();
-    if (name.length() > MAX_NAME_BYTES || entry.isCold()) {
+    if (name.length() > MAX_NAME_BYTES || entry.isCold() || entry.stringObject() != null) {
       return false;
     }
     if (entry.isShortString()) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
 import io.engramdb.node.engine.value.ModuleValue;
@@ -19,15 +20,17 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Members and fields of a table are arrays that nobody changes, so an image is a list of them, a
  * tenth of the work of encoding them. A hash does change values in place; it does not while an
- * image is read. Lists and streams share their blocks with an image until one of them changes. Of a
- * string there is only the array: {@link io.engramdb.node.engine.Keyspaces#keepString} keeps it as
- * it is. A module value has a {@link ModuleImage}.
+ * image is read. Lists and streams share their blocks with an image until one of them changes. A
+ * long string has a {@link StringImage}. A module value has a {@link ModuleImage}.
  */
 @FunctionalInterface
 public interface KeyImage {
 
   /** Says the key; once, on any thread. */
   void say(RdbVisitor to) throws IOException;
+
+  /** The image will not be written. */
+  default void discard() {}
 
   /**
    * The key as it is now.
@@ -39,17 +42,14 @@ public interface KeyImage {
       case HashValue hash -> ofHash(key, hash, isNeeded);
       case SetValue set -> ofSet(key, set);
       case SortedSetValue set -> ofSortedSet(key, set);
-      case StringValue string -> ofString(key, string.array(), string.length());
+      case StringValue string when string.chunks() instanceof ChunkedBytes chunks ->
+          new StringImage(key, chunks.pin());
       case ModuleValue module -> new ModuleImage(key, module);
-      case ListValue _, StreamValue _ -> {
+      case StringValue _, ListValue _, StreamValue _ -> {
         Value copy = value.copy();
         yield to -> ValueToRdb.say(key, copy, to);
       }
     };
-  }
-
-  private static KeyImage ofString(RdbKey key, byte[] array, int length) {
-    return to -> to.string(key, ValueToRdb.bytes(array, 0, length));
   }
 
   private static KeyImage ofHash(RdbKey key, HashValue hash, BooleanSupplier isNeeded) {

@@ -9,6 +9,7 @@ import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
+import io.engramdb.snapshot.rdb.StringSink;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,6 +192,29 @@ public final class RdbPipe implements RdbVisitor {
   public void string(RdbKey key, byte[] value) throws IOException {
     RdbKey own = copy(key);
     add((long) own.name().length + value.length, to -> to.string(own, value));
+  }
+
+  @Override
+  public boolean prefersChunks() {
+    return visitor.prefersChunks();
+  }
+
+  @Override
+  public StringSink beginString(RdbKey key, int length) throws IOException {
+    RdbKey own = copy(key);
+    AtomicReference<StringSink> sink = new AtomicReference<>(_ -> {});
+    add(own.name().length, to -> sink.set(to.beginString(own, length)));
+    return new StringSink() {
+      @Override
+      public void add(byte[] chunk) throws IOException {
+        RdbPipe.this.add(chunk.length, _ -> Objects.requireNonNull(sink.get()).add(chunk));
+      }
+
+      @Override
+      public void end() throws IOException {
+        RdbPipe.this.add(0, _ -> Objects.requireNonNull(sink.get()).end());
+      }
+    };
   }
 
   @Override

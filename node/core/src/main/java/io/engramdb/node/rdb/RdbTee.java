@@ -10,6 +10,7 @@ import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamId;
 import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
+import io.engramdb.snapshot.rdb.StringSink;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,30 @@ public final class RdbTee implements RdbVisitor {
   public void string(RdbKey key, byte[] value) throws IOException {
     first.string(key, value);
     second.string(key, value);
+  }
+
+  @Override
+  public boolean prefersChunks() {
+    return first.prefersChunks() && second.prefersChunks();
+  }
+
+  @Override
+  public StringSink beginString(RdbKey key, int length) throws IOException {
+    StringSink one = first.beginString(key, length);
+    StringSink other = second.beginString(key, length);
+    return new StringSink() {
+      @Override
+      public void add(byte[] chunk) throws IOException {
+        one.add(chunk);
+        other.add(chunk);
+      }
+
+      @Override
+      public void end() throws IOException {
+        one.end();
+        other.end();
+      }
+    };
   }
 
   @Override

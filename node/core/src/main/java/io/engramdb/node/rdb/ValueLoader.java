@@ -1,6 +1,8 @@
 package io.engramdb.node.rdb;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ChunkPool;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.IdempotentMessages;
@@ -24,6 +26,7 @@ import io.engramdb.snapshot.rdb.RdbRefusal;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
+import io.engramdb.snapshot.rdb.StringSink;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -104,11 +107,38 @@ public abstract class ValueLoader implements RdbVisitor {
 
   @Override
   public final void string(RdbKey key, byte[] bytes) throws IOException {
-    if (bytes.length > StringValue.MAX_BYTES) {
-      throw new RdbRefusal(RdbFault.LIMIT, "a string of " + bytes.length + " bytes is too long");
-    }
+    checkLength(bytes.length);
     begin(key, StringValue.owning(bytes));
     endKey();
+  }
+
+  private static void checkLength(int length) throws RdbRefusal {
+    if (length > StringValue.MAX_BYTES) {
+      throw new RdbRefusal(RdbFault.LIMIT, "a string of " + length + " bytes is too long");
+    }
+  }
+
+  @Override
+  public final boolean prefersChunks() {
+    return true;
+  }
+
+  @Override
+  public final StringSink beginString(RdbKey key, int length) throws IOException {
+    checkLength(length);
+    ChunkedBytes.Builder chunks = new ChunkedBytes.Builder(length, ChunkPool.NONE);
+    return new StringSink() {
+      @Override
+      public void add(byte[] chunk) {
+        chunks.addChunk(chunk);
+      }
+
+      @Override
+      public void end() throws IOException {
+        begin(key, StringValue.owning(chunks.build()));
+        endKey();
+      }
+    };
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.DecimalLong;
 import io.engramdb.node.engine.value.ElementVisitor;
@@ -22,6 +23,7 @@ import io.engramdb.snapshot.rdb.RdbKey;
 import io.engramdb.snapshot.rdb.RdbVisitor;
 import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
+import io.engramdb.snapshot.rdb.StringSink;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -44,7 +46,7 @@ public final class ValueToRdb {
   public static void say(RdbKey key, Value value, RdbVisitor to) throws IOException {
     try {
       switch (value) {
-        case StringValue string -> to.string(key, bytes(string));
+        case StringValue string -> sayString(key, string, to);
         case ListValue list -> sayList(key, list, to);
         case SetValue set -> saySet(key, set, to);
         case HashValue hash -> sayHash(key, hash, to);
@@ -57,9 +59,20 @@ public final class ValueToRdb {
     }
   }
 
-  private static byte[] bytes(StringValue string) {
-    byte[] array = string.array();
-    return array.length == string.length() ? array : Arrays.copyOf(array, string.length());
+  private static void sayString(RdbKey key, StringValue string, RdbVisitor to) throws IOException {
+    if (string.chunks() instanceof ChunkedBytes chunks) {
+      sayChunks(key, chunks, to);
+    } else {
+      to.string(key, bytes(string.array(), 0, string.length()));
+    }
+  }
+
+  static void sayChunks(RdbKey key, ChunkedBytes string, RdbVisitor to) throws IOException {
+    StringSink sink = to.beginString(key, string.length());
+    for (int at = 0; at < string.length(); at += StringSink.CHUNK_BYTES) {
+      sink.add(bytes(string.chunkAt(at), 0, ChunkedBytes.pieceLength(at, string.length())));
+    }
+    sink.end();
   }
 
   /** What may fail for each element of a collection. */

@@ -1,11 +1,13 @@
 package io.engramdb.node.resp;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.command.ReplyWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,6 +178,13 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
     array[at++] = '\r';
     array[at++] = '\n';
     out.advanceTo(at);
+  }
+
+  @Override
+  public final void bulk(ChunkedBytes bytes, int from, int length, LongConsumer require) {
+    header('$', length);
+    out.append(bytes, from, length);
+    raw(LINE_END);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
@@ -155,6 +156,19 @@ final class RecordBuffer implements EffectRecorder {
   public void argument(byte[] buffer, int offset, int length) {
     reserve(5);
     end = EffectCodec.writeVarint(length, array, end);
+    append(buffer, offset, length);
+    wordsMissing--;
+  }
+
+  @Override
+  public void argument(ChunkedBytes.Pin string) {
+    reserve(5);
+    end = EffectCodec.writeVarint(string.bytes().length(), array, end);
+    string.bytes().forEach(this::append);
+    wordsMissing--;
+  }
+
+  private void append(byte[] buffer, int offset, int length) {
     for (int done = 0; done < length; ) {
       if (length - done > CommitPipeline.PART_BYTES) {
         done += addWholePart(buffer, offset + done);
@@ -166,7 +180,6 @@ final class RecordBuffer implements EffectRecorder {
       end += piece;
       done += piece;
     }
-    wordsMissing--;
   }
 
   /** Completes the open part in its final array, and returns how many bytes that took. */

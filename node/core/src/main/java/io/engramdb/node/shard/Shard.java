@@ -132,6 +132,7 @@ public final class Shard {
     time = new ShardTime(this, clock);
     keyspaces = parts.keyspaces();
     memory = new CommandMemory(parts.budget());
+    keyspaces.reuseChunks(parts.budget());
     DataGauge.register(parts.budget(), keyspaces, this::state);
     lease = new Lease(parts.leaseDurationMs());
     DirtyKeys dirty = new DirtyKeys(keyspaces.count());

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.DecimalLong;
@@ -24,13 +26,13 @@ import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceTest {
 
+  private static final int LONG_BYTES = Records.MAX_STRING_BYTES + 1;
   private static final long NOW_MS = 1_000_000;
 
   private final Keyspaces keyspaces = new Keyspaces(2, null);
@@ -234,7 +236,7 @@ class KeyspaceTest {
     } else {
       database.assign(entry, number);
     }
-    assertArrayEquals(expected, ((StringValue) entry.value()).range().copy());
+    assertArrayEquals(expected, ((StringValue) entry.value()).toArray());
   }
 
   private static Value newValue(Random random, byte[] text) {
@@ -280,14 +282,14 @@ class KeyspaceTest {
     put("k", "ab");
     Entry entry = db.find(bytes("k"));
     assertNotNull(entry);
-    assertTrue(entry.isPlainString());
+    assertTrue(entry.isShortString());
     StringValue string = (StringValue) entry.value();
     assertThrows(Invariant.InvariantViolation.class, () -> db.edit(entry));
     db.edit(entry, string);
     string.append(bytes("cd"), 0, 2);
     string.append(bytes("ef"), 0, 2);
     keyspaces.endCommand();
-    assertArrayEquals(bytes("abcdef"), ((StringValue) entry.value()).range().copy());
+    assertArrayEquals(bytes("abcdef"), ((StringValue) entry.value()).toArray());
     assertEquals("raw", entry.value().encoding());
     db.assign(entry, bytes("xy"), 0, 2);
     keyspaces.endCommand();
@@ -295,44 +297,69 @@ class KeyspaceTest {
     KeyspaceValidator.validate(keyspaces);
   }
 
-  /** Whatever the way in which it is changed, and only the first time. */
+  private Entry putLong(String key, char filler) {
+    put(key, String.valueOf(filler).repeat(LONG_BYTES));
+    keyspaces.endCommand();
+    return db.find(bytes(key));
+  }
+
+  private static byte[] chunkOf(Entry entry, int position) {
+    return entry.stringObject().pieceAt(position).array();
+  }
+
   @Test
-  void aLongStringThatSomebodyReadsIsNotOverwritten() {
+  void aWriteToAPinnedStringCopiesOnlyItsChunkAndOnlyOnce() {
     begin(NOW_MS, ExpiryMode.PRIMARY);
-    int length = Records.MAX_STRING_BYTES + 1;
-    put("k", "1".repeat(length));
-    Entry entry = db.find(bytes("k"));
-    assertNotNull(entry);
-    List<Runnable> changes =
-        List.of(
-            () -> db.assign(entry, bytes("2".repeat(length)), 0, length),
-            () -> {
-              StringValue string = (StringValue) entry.value();
-              db.edit(entry, string);
-              string.writeAt(1, bytes("7"), 0, 1);
-            });
-    for (Runnable change : changes) {
-      byte[] read = entry.longString();
-      assertNotNull(read);
-      byte[] before = read.clone();
-      keyspaces.keepString(read);
-      change.run();
-      keyspaces.endCommand();
-      assertArrayEquals(before, read);
-      byte[] own = ((StringValue) entry.value()).array();
-      assertFalse(Arrays.equals(before, own));
-      change.run();
-      keyspaces.endCommand();
-      assertSame(own, ((StringValue) entry.value()).array());
-      keyspaces.releaseStrings();
-    }
-    db.assign(entry, bytes("8".repeat(length)), 0, length);
-    byte[] released = entry.longString();
-    assertNotNull(released);
-    keyspaces.keepString(released);
-    keyspaces.releaseStrings();
-    db.assign(entry, bytes("9".repeat(length)), 0, length);
-    assertSame(released, entry.longString());
+    Entry entry = putLong("k", '1');
+    StringValue string = entry.stringObject();
+    ChunkedBytes pinned = string.chunks().pin().bytes();
+    assertTrue(db.copiedByWrite(entry, 1, 2) >= ChunkedBytes.CHUNK_BYTES);
+
+    db.edit(entry, string);
+    string.writeAt(1, bytes("7"), 0, 1);
+
+    assertArrayEquals(bytes("1".repeat(LONG_BYTES)), pinned.toArray(0, LONG_BYTES));
+    assertArrayEquals(bytes("171"), string.toArray(0, 3));
+    assertSame(pinned.chunkAt(LONG_BYTES - 1), chunkOf(entry, LONG_BYTES - 1));
+    assertEquals(0, db.copiedByWrite(entry, 1, 2));
+  }
+
+  @Test
+  void aLongStringIsOverwrittenInPlaceUnlessItIsPinned() {
+    begin(NOW_MS, ExpiryMode.PRIMARY);
+    Entry entry = putLong("k", '1');
+    byte[] first = chunkOf(entry, 0);
+    entry.stringObject().chunks().pin().close();
+    db.assign(entry, bytes("2".repeat(LONG_BYTES)), 0, LONG_BYTES);
+    assertSame(first, chunkOf(entry, 0));
+
+    ChunkedBytes pinned = entry.stringObject().chunks().pin().bytes();
+    db.assign(entry, bytes("3".repeat(LONG_BYTES)), 0, LONG_BYTES);
+    assertArrayEquals(bytes("2".repeat(LONG_BYTES)), pinned.toArray(0, LONG_BYTES));
+  }
+
+  @Test
+  void aRemovedStringLeavesItsChunksToTheNextUnlessSomebodyMayHaveKeptIt() {
+    keyspaces.reuseChunks(new MemoryBudget(1 << 30));
+    begin(NOW_MS, ExpiryMode.PRIMARY);
+    Entry exposed = putLong("exposed", '1');
+    StringValue kept = (StringValue) exposed.value();
+    db.remove(exposed);
+    Entry pinned = putLong("pinned", '1');
+    var _ = pinned.stringObject().chunks().pin();
+    db.remove(pinned);
+    assertEquals(0, keyspaces.chunkPool().heapBytes());
+    assertArrayEquals(bytes("1".repeat(LONG_BYTES)), kept.toArray());
+
+    Entry removed = putLong("removed", '2');
+    StringValue stale = removed.stringObject();
+    byte[] first = chunkOf(removed, 0);
+    db.remove(removed);
+    Entry next = put("next", "");
+    db.assign(next, bytes("3".repeat(LONG_BYTES)), 0, LONG_BYTES);
+
+    assertSame(first, chunkOf(next, 0));
+    assertThrows(IndexOutOfBoundsException.class, stale::toArray);
   }
 
   @Test

@@ -46,7 +46,7 @@ final class KeyspaceText {
 
   private static String content(Value value) {
     if (value instanceof StringValue string) {
-      return Reply.quote(latin1(string.array(), string.length()));
+      return Reply.quote(latin1(string.toArray(), string.length()));
     }
     if (value instanceof ModuleValue) {
       byte[] payload = ValueDump.encode(value);

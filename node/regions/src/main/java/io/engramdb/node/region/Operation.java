@@ -9,9 +9,11 @@ import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +90,19 @@ public final class Operation {
     return put(STRING, stamp, database, key, string, expireAtMs);
   }
 
+  /** As {@link #putString(Stamp, int, byte[], ByteRange, long)}. */
+  public static Operation putString(
+      Stamp stamp, int database, byte[] key, StringValue string, long expireAtMs) {
+    return put(
+        STRING,
+        stamp,
+        database,
+        key,
+        string.length(),
+        out -> string.forEach(out::bytes),
+        expireAtMs);
+  }
+
   /** As {@link #putString}, for the DUMP payload of any value. */
   public static Operation putValue(
       Stamp stamp, int database, byte[] key, byte[] payload, long expireAtMs) {
@@ -96,14 +111,26 @@ public final class Operation {
 
   private static Operation put(
       byte kind, Stamp stamp, int database, byte[] key, ByteRange value, long expireAtMs) {
+    Consumer<BodyWriter> content = out -> out.bytes(value.array(), value.offset(), value.length());
+    return put(kind, stamp, database, key, value.length(), content, expireAtMs);
+  }
+
+  private static Operation put(
+      byte kind,
+      Stamp stamp,
+      int database,
+      byte[] key,
+      int length,
+      Consumer<BodyWriter> content,
+      long expireAtMs) {
     boolean expires = expireAtMs != Entry.NO_EXPIRY;
     if (expires && expireAtMs <= stamp.ms()) {
       return delete(stamp, database, key);
     }
     long deadline = expires ? expireAtMs : 0;
-    BodyWriter out = new BodyWriter(kind, stamp, BodyWriter.sizeOf(deadline) + value.length());
+    BodyWriter out = new BodyWriter(kind, stamp, BodyWriter.sizeOf(deadline) + length);
     out.varint(deadline);
-    out.bytes(value.array(), value.offset(), value.length());
+    content.accept(out);
     return new Operation(stamp, database, key, out.body(), null);
   }
 

@@ -58,6 +58,10 @@ final class SnapshotMemory {
     long index = indexBytes(value);
     imagedBytes.addAndGet(value.sizeBytes());
     indexBytes.addAndGet(index);
+    if (value instanceof StringValue) {
+      // It is written and verified in chunks.
+      return;
+    }
     long largestElement = Math.min(value.sizeBytes(), memory.budget().valueLimitBytes());
     scratchBytes = Math.max(scratchBytes, largestElement - index);
     if (value instanceof StreamValue stream) {

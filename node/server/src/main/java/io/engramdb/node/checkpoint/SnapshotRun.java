@@ -285,7 +285,7 @@ final class SnapshotRun {
       cold.add(key, entry.pin());
       return;
     }
-    Value value = entry.peekValue();
+    Value value = entry.stringObject() instanceof StringValue string ? string : entry.peekValue();
     long valueBytes = value.sizeBytes();
     boolean imaged =
         valueBytes > LARGE_VALUE_BYTES
@@ -310,9 +310,6 @@ final class SnapshotRun {
   }
 
   private KeyImage image(RdbKey key, Value value) {
-    if (value instanceof StringValue string) {
-      keyspaces.keepString(string.array());
-    }
     if (value instanceof ModuleValue module
         && (module.copiesInConstantTime() || keyspaces.modules().types().isDivisible(module))) {
       Value copy = module.copy();
@@ -339,7 +336,6 @@ final class SnapshotRun {
 
   /** It has ended, well or not: commands may overwrite everything again. Shard thread. */
   void release() {
-    keyspaces.releaseStrings();
     keyspaces.modules().releaseShared();
   }
 
@@ -367,6 +363,7 @@ final class SnapshotRun {
   }
 
   private void releaseImages() {
+    images.forEach(KeyImage::discard);
     images.clear();
     keyedRows.releaseLarge();
     needsImages.set(false);

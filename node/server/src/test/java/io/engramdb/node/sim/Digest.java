@@ -45,7 +45,7 @@ final class Digest {
     if (value instanceof StringValue string) {
       // Unlike Arrays.hashCode, this is fast without the optimizing compiler.
       CRC32C checksum = new CRC32C();
-      checksum.update(string.array(), 0, string.length());
+      string.forEach(checksum::update);
       return checksum.getValue();
     }
     if (value instanceof HashValue hash) {

@@ -49,7 +49,7 @@ final class KeyVersions {
   private static String valueOf(Keyspaces keyspaces, String key) {
     Entry entry = new KeyInspector(keyspaces.database(0)).find(key.getBytes(UTF_8));
     return entry != null && entry.peekValue() instanceof StringValue string
-        ? new String(string.array(), 0, string.length(), UTF_8)
+        ? new String(string.toArray(), UTF_8)
         : ABSENT;
   }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.base.Allocated;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -229,11 +230,11 @@ class DraftTest {
     if (betweenCalls) {
       writes.forEach(draft::run);
     }
-    byte[] array = ((StringValue) live("k")).array();
+    byte[] content = ((StringValue) live("k")).toArray();
     ModuleValue sketch = (ModuleValue) live("m");
     byte[] before = sketch.describe();
     List<Boolean> savedUnchanged = new ArrayList<>();
-    shard.node.keyspaces.keepString(array);
+    ChunkedBytes pinned = ((StringValue) live("k")).chunks().pin().bytes();
     shard
         .node
         .keyspaces
@@ -243,10 +244,11 @@ class DraftTest {
     writes.forEach(draft::run);
 
     assertEquals(List.of(true), savedUnchanged);
-    assertNotSame(array, ((StringValue) live("k")).array());
-    assertArrayEquals(array, ((StringValue) live("k")).array());
+    assertNotSame(pinned.chunkAt(0), ((StringValue) live("k")).pieceAt(0).array());
+    assertArrayEquals(content, ((StringValue) live("k")).toArray());
     draft.commit();
-    assertEquals(betweenCalls ? -3 : -2, ((StringValue) live("k")).array()[0]);
+    assertEquals(betweenCalls ? -3 : -2, ((StringValue) live("k")).toArray()[0]);
+    assertArrayEquals(content, pinned.toArray(0, pinned.length()));
   }
 
   private Value live(String key) {

@@ -64,7 +64,7 @@ public final class HyperLogLog {
 
   /** Whether the string looks like one; what is in it may still be damaged. */
   public static boolean isOne(StringValue string) {
-    byte[] bytes = string.array();
+    byte[] bytes = string.pieceAt(0).array();
     int length = string.length();
     if (length < HEADER_BYTES
         || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)
@@ -400,7 +400,7 @@ public final class HyperLogLog {
 
   /** The cached cardinality; negative if it is stale. */
   public static long cached(StringValue string) {
-    return cached(string.range());
+    return cached(string.pieceAt(0));
   }
 
   /** Remembers the cardinality. */

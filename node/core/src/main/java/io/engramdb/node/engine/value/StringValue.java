@@ -1,11 +1,17 @@
 package io.engramdb.node.engine.value;
 
+import static io.engramdb.node.base.ChunkedBytes.CHUNK_BYTES;
+
+import io.engramdb.node.base.ChunkPool;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.Xxh3;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A string: bytes with room to grow, overwritten in place whenever the new ones fit.
+ * A string: bytes with room to grow. A short one is <em>flat</em>, in one array. A long one is
+ * {@link ChunkedBytes}.
  *
  * <p>Numbers are kept as their digits; parsing twenty bytes costs less than a second representation
  * would in branches and memory. How Redis would store the string is remembered only as far as
@@ -16,19 +22,19 @@ public final class StringValue extends Value implements Lendable {
   /** Bytes that a string can have at all. */
   public static final int MAX_BYTES = (1 << 30) - 1;
 
+  /** A longer string has chunks, unless it comes from {@link #flat} or {@link #splice}. */
+  public static final int MAX_FLAT_BYTES = 16 << 10;
+
   /** A string of at most that many bytes shares one allocation with its header in Redis. */
   private static final int EMBEDDED_BYTES = 44;
-
-  /** Doubling ends here: longer strings grow by this much at a time. */
-  private static final int MAX_GROWTH_BYTES = 1024 * 1024;
 
   /** Unused bytes that a shorter new content may leave behind, beside its own length. */
   private static final int TOLERATED_SLACK_BYTES = 64;
 
   private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 16;
 
-  /** Above a dense HyperLogLog, which does not report the bytes that it changes. */
-  private static final int MIN_LENT_BYTES = 16 << 10;
+  /** The object of a {@link ChunkedBytes}. */
+  private static final int CHUNKED_BYTES = HeapSize.OBJECT_HEADER_BYTES + 16;
 
   private static final int LENGTH_MASK = MAX_BYTES;
 
@@ -41,29 +47,51 @@ public final class StringValue extends Value implements Lendable {
   /** Changed in part, which Redis does only to its growable form. */
   private static final int FORM_GROWN = 1 << 31;
 
-  private byte[] bytes;
+  /** A byte array or a {@link ChunkedBytes}. */
+  private Object content;
 
   /** Length in the low 30 bits, form in the upper two: one field less for each key. */
   private int lengthAndForm;
 
   private @Nullable ValueLoan loan;
+  private boolean exposed;
 
   /** A copy of these bytes. */
   public StringValue(byte[] source, int offset, int length) {
-    Invariant.check(length <= MAX_BYTES, "string of %d bytes", length);
-    this.bytes = Arrays.copyOfRange(source, offset, offset + length);
-    this.lengthAndForm = length;
+    this(source, offset, length, ChunkPool.NONE);
   }
 
-  private StringValue(byte[] bytes, int lengthAndForm) {
-    this.bytes = bytes;
+  /** A copy of these bytes, in chunks from the pool if it is long. */
+  public StringValue(byte[] source, int offset, int length, ChunkPool pool) {
+    this(
+        length <= MAX_FLAT_BYTES
+            ? Arrays.copyOfRange(source, offset, offset + length)
+            : ChunkedBytes.copyOf(source, offset, length, pool),
+        checked(length));
+  }
+
+  private StringValue(Object content, int lengthAndForm) {
+    this.content = content;
     this.lengthAndForm = lengthAndForm;
   }
 
-  /** These bytes, which become its own. */
+  private static int checked(int length) {
+    Invariant.check(length <= MAX_BYTES, "string of %d bytes", length);
+    return length;
+  }
+
+  /** These bytes. A short array becomes its own, and a long one is copied. */
   public static StringValue owning(byte[] bytes) {
-    Invariant.check(bytes.length <= MAX_BYTES, "string of %d bytes", bytes.length);
-    return new StringValue(bytes, bytes.length);
+    return bytes.length <= MAX_FLAT_BYTES
+        ? new StringValue(bytes, bytes.length)
+        : new StringValue(bytes, 0, bytes.length);
+  }
+
+  /** These bytes, which become its own. */
+  public static StringValue owning(ChunkedBytes bytes) {
+    return bytes.length() <= MAX_FLAT_BYTES
+        ? owning(bytes.toArray(0, bytes.length()))
+        : new StringValue(bytes, checked(bytes.length()));
   }
 
   /** A number in decimal. */
@@ -74,51 +102,102 @@ public final class StringValue extends Value implements Lendable {
 
   /** That many zero bytes, of the growable form. */
   public static StringValue zeros(int length) {
-    return new StringValue(new byte[length], length | FORM_GROWN);
+    Object zeros = length <= MAX_FLAT_BYTES ? new byte[length] : ChunkedBytes.zeros(length);
+    return new StringValue(zeros, length | FORM_GROWN);
   }
 
-  /** The bytes from index 0 on; those at {@link #length} and behind mean nothing. */
-  public byte[] array() {
-    return bytes;
-  }
+  // --- reading
 
   public int length() {
     return lengthAndForm & LENGTH_MASK;
   }
 
-  /** The bytes as a range; valid until the next change. */
-  public ByteRange range() {
-    return new ByteRange(bytes, 0, length());
+  /** The length that it can reach without an allocation. */
+  public int capacity() {
+    return content instanceof ChunkedBytes chunks ? chunks.capacity() : array().length;
   }
 
-  /** Whether its array alone says everything about it. */
+  /** The content of a long string, for reading and pinning; null if the string is flat. */
+  public @Nullable ChunkedBytes chunks() {
+    return content instanceof ChunkedBytes chunks ? chunks : null;
+  }
+
+  /** The bytes of a flat string from index 0 on; those from {@link #length} on mean nothing. */
+  public byte[] array() {
+    return (byte[]) content;
+  }
+
+  /** This string if it is flat, otherwise a flat copy, whose memory the caller must request. */
+  public StringValue flat() {
+    return content instanceof byte[] ? this : new StringValue(toArray(), lengthAndForm);
+  }
+
+  /** The bytes from this position on that lie in one array; valid until the next change. */
+  public ByteRange pieceAt(int position) {
+    return content instanceof ChunkedBytes chunks
+        ? new ByteRange(
+            chunks.chunkAt(position),
+            position % CHUNK_BYTES,
+            ChunkedBytes.pieceLength(position, length()))
+        : new ByteRange(array(), position, length() - position);
+  }
+
+  public void forEach(ChunkedBytes.PieceVisitor visitor) {
+    if (content instanceof ChunkedBytes chunks) {
+      chunks.forEach(visitor);
+    } else {
+      visitor.piece(array(), 0, length());
+    }
+  }
+
+  /** A copy of the bytes. */
+  public byte[] toArray() {
+    return toArray(0, length());
+  }
+
+  public byte[] toArray(int from, int count) {
+    return content instanceof ChunkedBytes chunks
+        ? chunks.toArray(from, count)
+        : Arrays.copyOfRange(array(), from, from + count);
+  }
+
+  /** Whether it consists of exactly these bytes. */
+  public boolean matches(byte[] other, int offset, int length) {
+    return content instanceof ChunkedBytes chunks
+        ? length == length() && chunks.matches(0, other, offset, length)
+        : Arrays.equals(array(), 0, length(), other, offset, offset + length);
+  }
+
+  /** The hash that DIGEST shows. */
+  public long xxh3() {
+    return content instanceof ChunkedBytes chunks
+        ? Xxh3.hash64(chunks)
+        : Xxh3.hash64(array(), length());
+  }
+
+  /** Whether it is flat, and its array alone says everything about it. */
   public boolean isPlain() {
-    return lengthAndForm == bytes.length && loan == null;
+    return content instanceof byte[] bytes && lengthAndForm == bytes.length;
   }
 
   public boolean isLong() {
-    return DecimalLong.isLong(bytes, 0, length());
+    return content instanceof byte[] bytes && DecimalLong.isLong(bytes, 0, length());
   }
 
   /** The number, where {@link #isLong}. */
   public long longValue() {
-    return DecimalLong.parseLong(bytes, 0, length());
+    return DecimalLong.parseLong(array(), 0, length());
   }
 
-  /** Leaves its array to whoever reads it, and goes on with a copy. */
-  public void leaveArray() {
-    bytes = bytes.clone();
-  }
+  // --- writing
 
-  /** Exchanges the content, in place if there is room (and not far too much of it). */
+  /** Exchanges the content of a flat string, in place if there is room, and not far too much. */
   public void assign(byte[] source, int offset, int length) {
-    if (loan == null
-        && length <= bytes.length
-        && bytes.length - length <= length + TOLERATED_SLACK_BYTES) {
+    byte[] bytes = array();
+    if (length <= bytes.length && bytes.length - length <= length + TOLERATED_SLACK_BYTES) {
       System.arraycopy(source, offset, bytes, 0, length);
     } else {
-      saveArray(length);
-      bytes = Arrays.copyOfRange(source, offset, offset + length);
+      content = Arrays.copyOfRange(source, offset, offset + length);
     }
     lengthAndForm = length;
   }
@@ -136,88 +215,109 @@ public final class StringValue extends Value implements Lendable {
 
   /** Overwrites bytes from {@code at} on; what lies between the old end and there is zero. */
   public void writeAt(int at, byte[] source, int offset, int length) {
-    int oldLength = length();
-    int end = Math.addExact(at, length);
-    Invariant.check(end <= LENGTH_MASK, "string of %d bytes", end);
-    if (end > bytes.length) {
-      int room = end + Math.min(end, MAX_GROWTH_BYTES);
-      saveArray(room);
-      bytes = Arrays.copyOf(bytes, Math.min(room, LENGTH_MASK));
+    growTo(Math.addExact(at, length));
+    if (content instanceof ChunkedBytes chunks) {
+      saveRange(chunks, at, at + length);
+      chunks.write(at, source, offset, length);
     } else {
-      saveRange(Math.min(at, oldLength), end);
+      System.arraycopy(source, offset, array(), at, length);
     }
-    if (at > oldLength) {
-      // A shorter content may have been assigned over a longer one.
-      Arrays.fill(bytes, oldLength, at, (byte) 0);
-    }
-    System.arraycopy(source, offset, bytes, at, length);
-    lengthAndForm = Math.max(oldLength, end) | FORM_GROWN;
-  }
-
-  /**
-   * Exchanges a range of bytes for others, more or fewer; what is behind it moves. Needs {@link
-   * #beforeRawWrites}.
-   */
-  public void splice(int at, int removed, byte[] source, int offset, int added) {
-    int oldLength = length();
-    int newLength = oldLength - removed + added;
-    Invariant.check(newLength <= LENGTH_MASK, "string of %d bytes", newLength);
-    byte[] target = bytes;
-    if (newLength > bytes.length) {
-      saveArray(newLength);
-      target = Arrays.copyOf(bytes, Math.min(newLength + newLength / 2, LENGTH_MASK));
-    }
-    System.arraycopy(bytes, at + removed, target, at + added, oldLength - at - removed);
-    System.arraycopy(source, offset, target, at, added);
-    bytes = target;
-    lengthAndForm = newLength | FORM_GROWN;
   }
 
   /** Makes it at least that long, with zeros, and of the growable form. */
   public void growTo(int length) {
-    writeAt(Math.max(length, length()), bytes, 0, 0);
+    int oldLength = length();
+    if (checked(length) > oldLength) {
+      if (content instanceof byte[] bytes && length > Math.max(bytes.length, MAX_FLAT_BYTES)) {
+        content = ChunkedBytes.copyOf(bytes, 0, oldLength, ChunkPool.NONE);
+      }
+      if (content instanceof ChunkedBytes chunks) {
+        if (loan != null) {
+          loan.record(() -> chunks.truncate(oldLength), () -> chunks.growTo(length));
+        }
+        chunks.growTo(length);
+      } else {
+        if (length > array().length) {
+          content = Arrays.copyOf(array(), Math.min(2 * length, MAX_FLAT_BYTES));
+        }
+        // A shorter content may have been assigned over a longer one.
+        Arrays.fill(array(), oldLength, length, (byte) 0);
+      }
+    }
+    lengthAndForm = Math.max(oldLength, length) | FORM_GROWN;
   }
 
-  /** Writes a field of bits that lies within the string. */
-  public void putBits(long offset, int bits, long value) {
-    saveRange((int) (offset >> 3), (int) ((offset + bits + 7) >> 3));
-    BitOps.put(bytes, offset, bits, value);
+  /** An upper bound on the heap that {@link #growTo} adds. */
+  public long growthBytes(long length) {
+    if (length <= capacity()) {
+      return 0;
+    }
+    long added = length - capacity();
+    return length <= MAX_FLAT_BYTES
+        ? added + length
+        : ChunkedBytes.heapBytesOf(added + CHUNK_BYTES);
   }
 
-  /** To be called before a command writes to {@link #array}. A lent string goes on with a copy. */
-  public void beforeRawWrites() {
-    if (loan != null) {
-      saveArray(bytes.length);
-      leaveArray();
+  /** Exchanges bytes of a flat string for others, more or fewer; what follows them moves. */
+  public void splice(int at, int removed, byte[] source, int offset, int added) {
+    int oldLength = length();
+    int newLength = checked(oldLength - removed + added);
+    byte[] bytes = array();
+    byte[] target =
+        newLength > bytes.length ? Arrays.copyOf(bytes, newLength + newLength / 2) : bytes;
+    System.arraycopy(bytes, at + removed, target, at + added, oldLength - at - removed);
+    System.arraycopy(source, offset, target, at, added);
+    content = target;
+    lengthAndForm = newLength | FORM_GROWN;
+  }
+
+  // --- reusing chunks
+
+  /** Notes that somebody may keep this object after its key is removed or overwritten. */
+  public void expose() {
+    exposed = true;
+  }
+
+  /** Whether {@link #overwrite} may take a new value of this length. */
+  public boolean isOverwritable(int length) {
+    return content instanceof ChunkedBytes chunks
+        && !exposed
+        && length == length()
+        && !chunks.isPinned();
+  }
+
+  /** Becomes a new value in the same chunks, where {@link #isOverwritable}. */
+  public void overwrite(byte[] source, int offset) {
+    ((ChunkedBytes) content).write(0, source, offset, length());
+    lengthAndForm = length();
+  }
+
+  /** Its key no longer holds it. Unless it is exposed, it becomes unusable. */
+  public void recycle(ChunkPool pool) {
+    if (!exposed && content instanceof ChunkedBytes chunks) {
+      chunks.recycle(pool);
     }
   }
 
-  /** The record names no array, because {@link #leaveArray} is never undone. */
-  private void saveRange(int from, int to) {
-    if (loan != null && from < to) {
-      loan.save(
-          to - from,
-          () -> {
-            byte[] old = Arrays.copyOfRange(bytes, from, to);
-            return () -> System.arraycopy(old, 0, bytes, from, old.length);
-          });
-    }
-  }
+  // --- loans
 
-  private void saveArray(int newLength) {
-    if (loan != null) {
+  /** The records name no chunk, because a pin may make the string exchange any of them. */
+  private void saveRange(ChunkedBytes chunks, int from, int to) {
+    for (int at = from; at < to && loan != null; at += ChunkedBytes.pieceLength(at, to)) {
+      int start = at;
+      int count = ChunkedBytes.pieceLength(at, to);
       loan.save(
-          newLength,
+          count,
           () -> {
-            byte[] old = bytes;
-            return () -> bytes = old;
+            byte[] old = chunks.toArray(start, count);
+            return () -> chunks.write(start, old, 0, count);
           });
     }
   }
 
   @Override
   public boolean isLendable() {
-    return length() >= MIN_LENT_BYTES;
+    return content instanceof ChunkedBytes;
   }
 
   @Override
@@ -231,9 +331,11 @@ public final class StringValue extends Value implements Lendable {
     return () -> lengthAndForm = oldLengthAndForm;
   }
 
+  // --- value
+
   @Override
   public int preload() {
-    return bytes.length == 0 ? 0 : bytes[0];
+    return length() == 0 ? 0 : pieceAt(0).array()[0];
   }
 
   @Override
@@ -255,28 +357,51 @@ public final class StringValue extends Value implements Lendable {
 
   @Override
   public long sizeBytes() {
-    return OWN_BYTES + HeapSize.ofArray(bytes.length);
+    if (content instanceof ChunkedBytes chunks) {
+      long tableBytes = HeapSize.ofReferences(chunks.tableLength());
+      return OWN_BYTES + CHUNKED_BYTES + tableBytes + chunks.chunkHeapBytes();
+    }
+    return OWN_BYTES + HeapSize.ofArray(array().length);
   }
 
   @Override
   public void validate() {
-    Invariant.check(length() <= bytes.length, "length %d of %d bytes", length(), bytes.length);
+    Invariant.check(length() <= capacity(), "length %d of %d bytes", length(), capacity());
+    if (content instanceof ChunkedBytes chunks) {
+      Invariant.check(
+          chunks.length() == length() && length() > MAX_FLAT_BYTES,
+          "length %d, in chunks %d",
+          length(),
+          chunks.length());
+    }
   }
 
   @Override
   public Value copy() {
-    return new StringValue(Arrays.copyOf(bytes, length()), lengthAndForm);
+    Object copy = content instanceof ChunkedBytes chunks ? chunks.copy() : toArray();
+    return new StringValue(copy, lengthAndForm);
   }
 
   @Override
   void writeTo(ValueOutput out) {
     out.number(Integer.reverse(lengthAndForm & ~LENGTH_MASK));
-    out.bytes(bytes, 0, length());
+    if (content instanceof ChunkedBytes chunks) {
+      out.bytes(chunks);
+    } else {
+      out.bytes(array(), 0, length());
+    }
   }
 
   static StringValue readFrom(ValueInput in) {
     int form = Integer.reverse(in.count());
-    byte[] content = in.bytes();
-    return new StringValue(content, content.length | form);
+    int length = in.length();
+    if (length <= MAX_FLAT_BYTES) {
+      byte[] bytes = new byte[length];
+      in.copyTo(bytes, 0, length);
+      return new StringValue(bytes, length | form);
+    }
+    ChunkedBytes.Builder chunks = new ChunkedBytes.Builder(length, ChunkPool.NONE);
+    chunks.add(length, in::copyTo);
+    return new StringValue(chunks.build(), length | form);
   }
 }

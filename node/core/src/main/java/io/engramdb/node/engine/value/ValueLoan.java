@@ -61,8 +61,7 @@ public final class ValueLoan {
   }
 
   /**
-   * Begins a loan, or returns null if {@link Value#copy} is cheap. A string must be the object that
-   * commands will edit: a database keeps only the array of a plain one.
+   * Begins a loan, or returns null if {@link Value#copy} is cheap.
    *
    * @param reserve receives the growth of {@link #heapBytes}. It may call {@link #keep}. If it
    *     throws, the value is unusable until {@link #end}

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.value;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.engine.dict.DictNode;
 import io.engramdb.node.engine.dict.Dictionary;
 import java.util.Arrays;
@@ -65,6 +66,18 @@ final class ValueOutput {
     reserve(length);
     System.arraycopy(array, offset, bytes, size, length);
     size += length;
+  }
+
+  void bytes(ChunkedBytes chunks) {
+    number(chunks.length());
+    if (sink == null) {
+      reserve(chunks.length());
+      chunks.copyTo(0, bytes, size, chunks.length());
+      size += chunks.length();
+    } else {
+      drain();
+      chunks.forEach((array, offset, length) -> sink.accept(new ByteRange(array, offset, length)));
+    }
   }
 
   /** Writes a dictionary's layout and then its nodes. */

@@ -1,6 +1,5 @@
 package io.engramdb.node.region.conflict;
 
-import io.engramdb.node.base.Xxh3;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ModuleTypes;
@@ -114,7 +113,7 @@ public final class Footprint {
   /** Equal collections may differ in their payloads, but not in their digests. */
   private static long contentOf(Value value) {
     if (value instanceof StringValue string) {
-      return Xxh3.hash64(string.array(), string.length());
+      return string.xxh3();
     }
     return value.sizeBytes() > MAX_COMPARED_BYTES
         ? Touch.UNKNOWN

@@ -105,11 +105,11 @@ final class Difference {
       return replacement;
     }
     // A bitmap may consist almost only of zeros.
-    List<ByteDifference.Range> ranges = differingRanges(new byte[0], 0, string);
+    List<ByteDifference.Range> ranges = differingRanges(StringValue.zeros(0), string);
     long sparseBytes =
         ranges.stream().mapToLong(each -> patch.commandBytes() + each.to() - each.from()).sum();
     boolean isSparse = string.length() >= MIN_PATCHED_BYTES && sparseBytes < string.length() / 2;
-    byte[] start = isSparse ? new byte[0] : string.range().copy();
+    byte[] start = isSparse ? new byte[0] : string.toArray();
     if (expires) {
       replacement.add("set", start, word("PXAT"), Numbers.bytes(deadline));
     } else {
@@ -134,20 +134,20 @@ final class Difference {
 
   private boolean patchString(StringValue live, StringValue string) {
     if (string.length() < Math.max(MIN_PATCHED_BYTES, live.length())) {
-      return Arrays.equals(live.array(), 0, live.length(), string.array(), 0, string.length());
+      return ByteDifference.areEqual(live, string);
     }
-    writeRanges(patch, string, differingRanges(live.array(), live.length(), string));
+    writeRanges(patch, string, differingRanges(live, string));
     return true;
   }
 
-  private List<ByteDifference.Range> differingRanges(byte[] old, int length, StringValue string) {
-    return ByteDifference.of(old, length, string.array(), string.length(), patch.commandBytes());
+  private List<ByteDifference.Range> differingRanges(StringValue old, StringValue string) {
+    return ByteDifference.of(old, string, patch.commandBytes());
   }
 
   /** The last range comes first, so that the string grows only once. */
   private static void writeRanges(Patch to, StringValue string, List<ByteDifference.Range> ranges) {
     for (ByteDifference.Range range : ranges.reversed()) {
-      byte[] bytes = Arrays.copyOfRange(string.array(), range.from(), range.to());
+      byte[] bytes = string.toArray(range.from(), range.to() - range.from());
       to.add("setrange", Numbers.bytes(range.from()), bytes);
     }
   }

@@ -40,7 +40,7 @@ final class ValuePieces {
       int at = 0;
       do {
         int length = Math.min(pieceBytes, string.length() - at);
-        out.accept(new StringValue(string.array(), at, length));
+        out.accept(StringValue.owning(string.toArray(at, length)));
         at += length;
       } while (at < string.length());
     } else {
@@ -56,7 +56,7 @@ final class ValuePieces {
     if (first.type() != next.type() || next instanceof ModuleValue) {
       throw new IllegalArgumentException("a piece of another value");
     } else if (next instanceof StringValue string) {
-      ((StringValue) first).append(string.array(), 0, string.length());
+      string.forEach(((StringValue) first)::append);
     } else {
       copyElements(next, () -> first);
     }

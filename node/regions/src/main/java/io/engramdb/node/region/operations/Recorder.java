@@ -319,7 +319,7 @@ public final class Recorder implements WriteRecorder {
     Value value = entry.peekValueForCommand();
     if (value instanceof StringValue string) {
       memory.force(string.length());
-      return Operation.putString(stamp, key.database(), key.array(), string.range(), expireAtMs);
+      return Operation.putString(stamp, key.database(), key.array(), string, expireAtMs);
     }
     byte[] payload = ValueDump.encode(value, memory);
     memory.force(payload.length);

@@ -240,7 +240,7 @@ final class Gathering {
     }
     long expireAtMs = scratch.expireAtMs(key, entry);
     if (entry.peekValue() instanceof StringValue string) {
-      return Operands.setting(key, string.range().copy(), expireAtMs);
+      return Operands.setting(key, string.toArray(), expireAtMs);
     }
     byte[] payload = Resp.bulk(operands.require(key, new Words("dump", key).toArgs()));
     return Operands.restoring(key, payload, expireAtMs);

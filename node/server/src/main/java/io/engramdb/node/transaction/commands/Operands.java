@@ -294,7 +294,7 @@ final class Operands {
       return;
     }
     ModuleTypes modules = host.shard().keyspaces().modules().types();
-    scratch.put(key, Placeholders.of(operand.type, modules), operand.expireAtMs, false);
+    scratch.put(key, Placeholders.of(operand.type, modules), operand.expireAtMs);
     if (operand.excerpt != null) {
       operand.excerpt.forEach(write -> require(key, write));
     }

@@ -1,6 +1,7 @@
 package io.engramdb.node.transaction.common;
 
 import com.google.protobuf.ByteString;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.transaction.v1.Command;
@@ -29,7 +30,16 @@ public final class EffectList implements EffectRecorder {
 
   @Override
   public void argument(byte[] buffer, int offset, int length) {
-    open.addWords(ByteString.copyFrom(buffer, offset, length));
+    add(ByteString.copyFrom(buffer, offset, length));
+  }
+
+  @Override
+  public void argument(ChunkedBytes.Pin string) {
+    add(Messages.copyOf(string.bytes()));
+  }
+
+  private void add(ByteString word) {
+    open.addWords(word);
     if (--wordsMissing == 0) {
       effects.add(open.build());
     }

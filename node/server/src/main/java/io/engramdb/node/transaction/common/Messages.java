@@ -3,6 +3,7 @@ package io.engramdb.node.transaction.common;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.KeyWait;
@@ -46,6 +47,14 @@ public final class Messages {
       words.add(UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
     }
     return words;
+  }
+
+  /** A copy that keeps the chunks apart. */
+  static ByteString copyOf(ChunkedBytes string) {
+    List<ByteString> pieces = new ArrayList<>();
+    string.forEach(
+        (array, offset, length) -> pieces.add(ByteString.copyFrom(array, offset, length)));
+    return ByteString.copyFrom(pieces);
   }
 
   public static Args argsOf(List<ByteString> words) {

@@ -19,7 +19,6 @@ import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleValue;
-import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.pubsub.KeyEvent;
 import io.engramdb.node.shard.KeyChangeListener;
@@ -119,7 +118,6 @@ public final class Scratch implements KeyChangeListener {
       }
     }
     runner.keyspaces().endCommand();
-    runner.keyspaces().releaseStrings();
     runner.keyspaces().modules().releaseShared();
     added.clear();
     forgetHistory();
@@ -137,11 +135,7 @@ public final class Scratch implements KeyChangeListener {
     return runner.keyspaces().database(key.database());
   }
 
-  /** Adds a key. A string that is borrowed is copied before it is overwritten. */
-  public void put(DatabaseKey key, Value value, long expireAtMs, boolean borrowed) {
-    if (borrowed && value instanceof StringValue string) {
-      runner.keyspaces().keepString(string.array());
-    }
+  public void put(DatabaseKey key, Value value, long expireAtMs) {
     Entry entry = database(key).add(key.name().array(), 0, key.name().length(), value);
     if (expireAtMs != Entry.NO_EXPIRY) {
       database(key).expireAt(entry, expireAtMs);
@@ -155,7 +149,7 @@ public final class Scratch implements KeyChangeListener {
     if (value instanceof ModuleValue module) {
       runner.keyspaces().modules().share(module, () -> live.modules().unshare(module));
     }
-    put(key, value, expireAtMs, value instanceof StringValue string && live.isKept(string.array()));
+    put(key, value, expireAtMs);
   }
 
   /** Gives a key that was just added the idle time or frequency of a live entry. */

@@ -64,15 +64,15 @@ final class DraftValues {
 
     if (!call.observed.contains(key) && !reportsOverwrites) {
       // The commands only overwrite or delete it, so a cold value can stay on flash.
-      scratch.put(key, StringValue.owning(new byte[0]), expireAtMs, false);
+      scratch.put(key, StringValue.owning(new byte[0]), expireAtMs);
       return;
     }
     Value value = entry.value();
     if (!call.edited.contains(key) && !knowsItsDatabase(value)) {
       borrowed.put(value, key);
-      scratch.put(key, value, expireAtMs, true);
+      scratch.put(key, value, expireAtMs);
     } else if (sharesContent(value) || !ValueLoan.suits(value)) {
-      scratch.put(key, copy(value), expireAtMs, false);
+      scratch.put(key, copy(value), expireAtMs);
     } else {
       open(new LentValue(shard, key, value));
       scratch.putLent(key, value, expireAtMs);
@@ -91,7 +91,7 @@ final class DraftValues {
     if (loan != null && (!mustStay || loan.beginTrial())) {
       scratch.putLent(key, loan.value, changed.expireAtMs());
     } else if (value != null) {
-      scratch.put(key, mustStay ? copy(value) : value, changed.expireAtMs(), false);
+      scratch.put(key, mustStay ? copy(value) : value, changed.expireAtMs());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.participant;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyInspector;
@@ -55,14 +56,14 @@ final class LentValue {
     Entry entry = new KeyInspector(database).find(lender.name().array());
     spilled = entry == null || !entry.holds(value);
     if (!spilled) {
-      closing.push(database.lend(Objects.requireNonNull(entry), value));
+      closing.push(database.lend(Objects.requireNonNull(entry)));
     } else if (value instanceof HashValue hash && hash.indexPlace() >= 0) {
       hash.setIndexPlace(-1);
     }
     if (loan == null) {
       loan = Objects.requireNonNull(ValueLoan.begin(value, shard.memory()::reserve));
     } else {
-      leaveSnapshot();
+      leaveSnapshot(loan);
       redoneRecords += loan.records();
       loan.resume();
     }
@@ -70,12 +71,14 @@ final class LentValue {
   }
 
   /** A snapshot may have begun to read the value since the last call. */
-  private void leaveSnapshot() {
+  private void leaveSnapshot(ValueLoan resumed) {
     if (value instanceof ModuleValue module) {
       shard.keyspaces().modules().unshare(module);
-    } else if (value instanceof StringValue string && shard.keyspaces().isKept(string.array())) {
-      shard.memory().replace(originalBytes);
-      string.leaveArray();
+    } else if (value instanceof StringValue string
+        && string.chunks() instanceof ChunkedBytes chunks) {
+      // Each record changes one chunk at most.
+      long changedBytes = ChunkedBytes.heapBytesOf(resumed.records() * ChunkedBytes.CHUNK_BYTES);
+      shard.memory().replace(Math.min(chunks.sharedBytes(0, chunks.length()), changedBytes));
     }
   }
 
