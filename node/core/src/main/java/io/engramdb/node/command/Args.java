@@ -1,5 +1,10 @@
 package io.engramdb.node.command;
 
+import java.util.function.ToLongFunction;
+import io.engramdb.node.base.HeapCost;
+import java.util.List;
+import java.util.ArrayList;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -11,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Valid only while the command runs, because the decoder uses array and object again; whatever
  * must live longer is copied ({@link #copy}, {@link #detached}). Words passed to {@link #is} are
  * upper-case ASCII.
+ *
+ * <p>Long {@link StringValues} may lie in {@link #chunks} instead, and then have no valid {@link
+ * #offset}. Code that reads every word of any request uses {@link #copy} or {@link #forEachPiece}.
  */
 public final class Args {
 
@@ -26,6 +34,9 @@ public final class Args {
   private int[] ranges;
 
   private int count;
+
+  /** The words in chunks, or null. The offset of such a word is the complement of its index. */
+  private @Nullable List<ChunkedWord> chunked;
 
   /** The command that was found for these words, so that it is looked for once; null if not yet. */
   private @Nullable CommandSpec command;
@@ -72,13 +83,17 @@ public final class Args {
     array = newArray;
     count = 0;
     command = null;
+    if (chunked != null) {
+      chunked.forEach(word -> word.pin().close());
+      chunked = null;
+    }
   }
 
   /** Exchanges the array when the same bytes have moved by {@code shift} places. */
   public void rebase(byte[] newArray, int shift) {
     array = newArray;
     for (int i = 0; shift != 0 && i < count; i++) {
-      ranges[2 * i] += shift;
+      ranges[2 * i] += ranges[2 * i] < 0 ? 0 : shift;
     }
   }
 
@@ -102,6 +117,24 @@ public final class Args {
     ranges[2 * count] = offset;
     ranges[2 * count + 1] = length;
     count++;
+  }
+
+  /** Adds a word in chunks, whose pin {@link #reset} closes. */
+  public void add(ChunkedWord word) {
+    if (chunked == null) {
+      chunked = new ArrayList<>(1);
+    }
+    add(~chunked.size(), word.bytes().length());
+    chunked.add(word);
+  }
+
+  /** Adds a word of a request that has the same array. */
+  public void add(Args source, int word) {
+    if (source.chunks(word) instanceof ChunkedWord chunks) {
+      add(chunks.share());
+    } else {
+      add(source.offset(word), source.length(word));
+    }
   }
 
   /** Remembers the command that these words name. */
@@ -133,10 +166,30 @@ public final class Args {
     return ranges[2 * word + 1];
   }
 
+  /** Null if the word lies in the array. */
+  public @Nullable ChunkedWord chunks(int word) {
+    return chunked == null || offset(word) >= 0 ? null : chunked.get(~offset(word));
+  }
+
+  /** Passes one word without a copy. */
+  public void forEachPiece(int word, ChunkedBytes.PieceVisitor visitor) {
+    if (chunks(word) instanceof ChunkedWord chunks) {
+      chunks.bytes().forEach(visitor);
+    } else {
+      visitor.piece(array, offset(word), length(word));
+    }
+  }
+
   /** A copy of one word. */
   public byte[] copy(int word) {
-    int offset = offset(word);
-    return Arrays.copyOfRange(array, offset, offset + length(word));
+    return copyStart(word, length(word));
+  }
+
+  /** A copy of a word's first bytes. */
+  public byte[] copyStart(int word, int length) {
+    return chunks(word) instanceof ChunkedWord chunks
+        ? chunks.bytes().toArray(0, length)
+        : Arrays.copyOfRange(array, offset(word), offset(word) + length);
   }
 
   /** A copy of one word with value equality. */
@@ -146,16 +199,20 @@ public final class Args {
 
   /** One word as text, bytes as they are (ISO 8859-1); not for the hot path. */
   public String text(int word) {
-    return new String(array, offset(word), length(word), StandardCharsets.ISO_8859_1);
+    return textStart(word, length(word));
+  }
+
+  private String textStart(int word, int length) {
+    return chunks(word) == null
+        ? new String(array, offset(word), length, StandardCharsets.ISO_8859_1)
+        : new String(copyStart(word, length), StandardCharsets.ISO_8859_1);
   }
 
   /**
    * One word as Redis prints it inside an error: up to its first zero byte. Not for the hot path.
    */
   public String textToZero(int word) {
-    String text =
-        new String(
-            array, offset(word), Math.min(length(word), QUOTED_BYTES), StandardCharsets.ISO_8859_1);
+    String text = textStart(word, Math.min(length(word), QUOTED_BYTES));
     int zero = text.indexOf('\0');
     return zero < 0 ? text : text.substring(0, zero);
   }
@@ -166,15 +223,31 @@ public final class Args {
     return text.substring(0, Math.min(text.length(), BRIEF_BYTES));
   }
 
-  /** An independent copy of the whole request. */
+  /** An independent copy of the whole request. It shares the words in chunks. */
   public Args detached() {
-    int total = 0;
-    for (int i = 0; i < count; i++) {
-      total += length(i);
+    return copyAfter(new byte[0], 0);
+  }
+
+  /** As {@link #detached}, with another first word. */
+  Args withName(byte[] name) {
+    return copyAfter(name, 1);
+  }
+
+  private Args copyAfter(byte[] name, int firstWord) {
+    int total = name.length;
+    for (int i = firstWord; i < count; i++) {
+      total += chunks(i) == null ? length(i) : 0;
     }
-    Args copy = new Args(new byte[total], new int[Math.max(2, count * 2)]);
-    int at = 0;
-    for (int i = 0; i < count; i++) {
+    Args copy = new Args(Arrays.copyOf(name, total), new int[Math.max(2, count * 2)]);
+    if (firstWord > 0) {
+      copy.add(0, name.length);
+    }
+    int at = name.length;
+    for (int i = firstWord; i < count; i++) {
+      if (chunks(i) instanceof ChunkedWord chunks) {
+        copy.add(chunks.share());
+        continue;
+      }
       System.arraycopy(array, offset(i), copy.array, at, length(i));
       copy.add(at, length(i));
       at += length(i);
@@ -189,6 +262,21 @@ public final class Args {
       total += length(i);
     }
     return total;
+  }
+
+  /** The heap that the words take in a {@link #detached} request. */
+  public long heapBytes() {
+    return HeapCost.ofArray(sizeBytes() - chunkedBytes()) + sumOfChunked(ChunkedWord::heapBytes);
+  }
+
+  /** The part of {@link #sizeBytes} that lies in chunks. */
+  public long chunkedBytes() {
+    return sumOfChunked(word -> word.bytes().length());
+  }
+
+  /** Adds up a measure of the words in chunks. */
+  public long sumOfChunked(ToLongFunction<ChunkedWord> measure) {
+    return chunked == null ? 0 : chunked.stream().mapToLong(measure).sum();
   }
 
   /** The size of the request as a RESP array of bulk strings. */
@@ -229,6 +317,9 @@ public final class Args {
 
   /** Whether the word equals these bytes exactly. */
   public boolean equals(int word, byte[] bytes) {
+    if (chunks(word) instanceof ChunkedWord chunks) {
+      return length(word) == bytes.length && chunks.bytes().matches(0, bytes, 0, bytes.length);
+    }
     int offset = offset(word);
     return Arrays.equals(array, offset, offset + length(word), bytes, 0, bytes.length);
   }

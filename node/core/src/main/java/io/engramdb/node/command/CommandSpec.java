@@ -358,6 +358,10 @@ public final class CommandSpec {
     return traits.crossing();
   }
 
+  public StringValues stringValues() {
+    return traits.stringValues();
+  }
+
   /** See {@link CreatedKeys}. The request must have a valid number of words. */
   public List<byte[]> createdKeys(Args args) {
     return traits.createdKeys().names().apply(args);

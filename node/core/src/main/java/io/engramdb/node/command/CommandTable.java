@@ -109,12 +109,7 @@ public final class CommandTable {
     if (sameName(name, args.array(), args.offset(0), args.length(0))) {
       return args;
     }
-    byte[][] words = new byte[args.count()][];
-    words[0] = name;
-    for (int i = 1; i < words.length; i++) {
-      words[i] = args.copy(i);
-    }
-    return Args.of(words);
+    return args.withName(name);
   }
 
   /** Commands and subcommands, by number. */

@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
  * A value that a row of the command table passes to {@link CommandTable.Builder.Row#add}. Every row
  * must state a {@link MemoryCost}, a {@link Routing}, {@link ColdReads} and {@link KeyEvents},
  * usually through a {@link Traits} preset. {@link KeyUse}, {@link DatabaseUse}, {@link Secrets},
- * {@link Restriction}, {@link RegionRule}, {@link Replaces}, {@link CreatedKeys} and {@link
- * Crossing} concern few commands.
+ * {@link Restriction}, {@link RegionRule}, {@link Replaces}, {@link CreatedKeys}, {@link
+ * StringValues} and {@link Crossing} concern few commands.
  */
 @NullMarked
 public sealed interface CommandTrait
@@ -23,4 +23,5 @@ public sealed interface CommandTrait
         RegionRule,
         Replaces,
         CreatedKeys,
+        StringValues,
         Crossing {}

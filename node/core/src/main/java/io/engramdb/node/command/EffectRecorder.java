@@ -30,7 +30,12 @@ public interface EffectRecorder {
 
   /** One word of a request. */
   default void argument(Args args, int word) {
-    argument(args.array(), args.offset(word), args.length(word));
+    if (args.chunks(word) instanceof ChunkedWord chunks) {
+      chunks.transferToEffect();
+      argument(chunks.pin());
+    } else {
+      argument(args.array(), args.offset(word), args.length(word));
+    }
   }
 
   /** One whole effect. */

@@ -23,6 +23,7 @@ record RowTraits(
     @Nullable RegionRule regionRule,
     Replaces replaces,
     CreatedKeys createdKeys,
+    StringValues stringValues,
     Crossing crossing) {
 
   /**
@@ -47,6 +48,7 @@ record RowTraits(
         last(all, RegionRule.class).orElse(null),
         last(all, Replaces.class).orElse(Replaces.UNSTATED),
         last(all, CreatedKeys.class).orElse(CreatedKeys.NONE),
+        last(all, StringValues.class).orElse(StringValues.NONE),
         last(all, Crossing.class).orElse(splits ? Crossing.SPLIT : Crossing.GATHER));
   }
 

@@ -81,7 +81,7 @@ public final class TransactionState {
   /** The heap that a request takes in the queue. */
   public static long heapBytesOf(Args args) {
     return QUEUED_BYTES
-        + HeapCost.ofArray(args.sizeBytes())
+        + args.heapBytes()
         + HeapCost.ofArray(2L * Integer.BYTES * args.count());
   }
 

@@ -24,6 +24,8 @@ import static io.engramdb.node.command.Traits.CHANGES;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.command.StringValues;
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
@@ -123,6 +125,7 @@ final class StringCommands implements CommandFamily {
             STORES,
             events(Shape.SET, STRING, "set"),
             KeyUse.SET,
+            StringValues.at(2),
             new ColdReads(SetOptions::readsOldValue),
             Replaces.WITH_SET_OPTIONS,
             reported(Update.SETS_VALUE));
@@ -130,30 +133,30 @@ final class StringCommands implements CommandFamily {
     table
         .write("setnx", "1.0.0", 3, key(OW, INSERT), VERBATIM, StringCommands::setNx)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "set"), Replaces.IF_ABSENT);
+        .add(STORES, events(STRING, "set"), Replaces.IF_ABSENT, StringValues.at(2));
     table
         .write("setex", "2.0.0", 4, over, EFFECTS, StringCommands::setEx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.SET, STRING, "set"));
+        .add(STORES, events(Shape.SET, STRING, "set"), StringValues.at(3));
     table
         .write("psetex", "2.6.0", 4, over, EFFECTS, StringCommands::pSetEx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.SET, STRING, "set"));
+        .add(STORES, events(Shape.SET, STRING, "set"), StringValues.at(3));
     List<KeySpec> pairs = List.of(KeySpec.keys(1, -1, 2).with(OW, UPDATE));
     List<KeySpec> newPairs = List.of(KeySpec.keys(1, -1, 2).with(OW, INSERT));
     table
         .write("mset", "1.0.1", -3, pairs, VERBATIM, StringCommands::mSet)
         .flags(DENYOOM)
-        .add(STORES, Routing.bySlot(FIRST), events(Shape.PAIRS, STRING, "set"));
+        .add(STORES, Routing.bySlot(FIRST), events(Shape.PAIRS, STRING, "set"), new StringValues(2, 2));
     table
         .write("msetnx", "1.0.1", -3, newPairs, VERBATIM, StringCommands::mSetNx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.PAIRS, STRING, "set"), Replaces.IF_ABSENT);
+        .add(STORES, events(Shape.PAIRS, STRING, "set"), Replaces.IF_ABSENT, new StringValues(2, 2));
     List<KeySpec> countedPairs = List.of(KeySpec.countedPairsAt(1).with(OW, UPDATE));
     table
         .write("msetex", "8.4.0", -4, countedPairs, EFFECTS, StringCommands::mSetEx)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"), Replaces.PAIRS_WITH_SET_OPTIONS);
+        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"), Replaces.PAIRS_WITH_SET_OPTIONS, new StringValues(3, 2));
     registerUpdates(table);
     registerCounters(table);
   }
@@ -163,7 +166,7 @@ final class StringCommands implements CommandFamily {
     table
         .write("getset", "1.0.0", 3, exchange, VERBATIM, StringCommands::getSet)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(Shape.SET, STRING, "set"), Replaces.IF_STRING);
+        .add(STORES, events(Shape.SET, STRING, "set"), Replaces.IF_STRING, StringValues.at(2));
     table
         .write("getex", "6.2.0", -2, exchange, EFFECTS, StringCommands::getEx)
         .flags(FAST)
@@ -193,11 +196,11 @@ final class StringCommands implements CommandFamily {
     table
         .write("append", "2.0.0", 3, key(RW, INSERT), VERBATIM, this::append)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "append"), sent(Update.MERGES));
+        .add(STORES, events(STRING, "append"), sent(Update.MERGES), StringValues.at(2));
     table
         .write("setrange", "2.2.0", 4, key(RW, UPDATE), VERBATIM, this::setRange)
         .flags(DENYOOM)
-        .add(STORES, events(STRING, "setrange"), sent(Update.SETS_BYTES));
+        .add(STORES, events(STRING, "setrange"), sent(Update.SETS_BYTES), StringValues.at(3));
   }
 
   private static void registerCounters(CommandTable.Builder table) {
@@ -322,19 +325,34 @@ final class StringCommands implements CommandFamily {
   /** Sets the value of a key, present or not; the expiry stays as it is. */
   private static Entry store(
       ExecutionContext cx, @Nullable Entry entry, Args args, int keyWord, int valueWord) {
-    byte[] array = args.array();
-    int offset = args.offset(valueWord);
-    int length = args.length(valueWord);
     if (entry == null) {
-      StringValue value = new StringValue(array, offset, length, cx.keyspaces().chunkPool());
-      return cx.db().add(array, args.offset(keyWord), args.length(keyWord), value);
+      StringValue value = valueOf(cx, args, valueWord);
+      return cx.db().add(args.array(), args.offset(keyWord), args.length(keyWord), value);
     }
-    if (entry.type() == ValueType.STRING) {
-      cx.db().assign(entry, array, offset, length);
+    if (entry.type() == ValueType.STRING && args.chunks(valueWord) == null) {
+      cx.db().assign(entry, args.array(), args.offset(valueWord), args.length(valueWord));
     } else {
-      cx.db().replace(entry, new StringValue(array, offset, length, cx.keyspaces().chunkPool()));
+      cx.db().replace(entry, valueOf(cx, args, valueWord));
     }
     return entry;
+  }
+
+  private static StringValue valueOf(ExecutionContext cx, Args args, int word) {
+    return args.chunks(word) instanceof ChunkedWord chunks
+        ? StringValue.owning(chunks.pin().adopt())
+        : new StringValue(
+            args.array(), args.offset(word), args.length(word), cx.keyspaces().chunkPool());
+  }
+
+  private static void write(StringValue string, int at, Args args, int word) {
+    string.growTo(at + args.length(word));
+    int[] next = {at};
+    args.forEachPiece(
+        word,
+        (array, offset, length) -> {
+          string.writeAt(next[0], array, offset, length);
+          next[0] += length;
+        });
   }
 
   /**
@@ -597,7 +615,7 @@ final class StringCommands implements CommandFamily {
     checkLength(cx, (long) string.length() + added);
     Allocations.stringRange(cx, entry, string, string.length(), (long) string.length() + added);
     cx.db().edit(entry, string);
-    string.append(args.array(), args.offset(2), added);
+    write(string, string.length(), args, 2);
     reply.integer(string.length());
   }
 
@@ -625,7 +643,7 @@ final class StringCommands implements CommandFamily {
     } else {
       cx.db().edit(entry, string);
     }
-    string.writeAt((int) offset, args.array(), args.offset(3), written);
+    write(string, (int) offset, args, 3);
     reply.integer(string.length());
   }
 

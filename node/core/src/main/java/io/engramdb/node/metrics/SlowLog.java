@@ -1,5 +1,6 @@
 package io.engramdb.node.metrics;
 
+import java.util.Arrays;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.Args;
@@ -117,8 +118,7 @@ public final class SlowLog {
     }
     byte[] tail =
         ("... (" + (length - MAX_WORD_BYTES) + " more bytes)").getBytes(StandardCharsets.US_ASCII);
-    byte[] bytes = new byte[MAX_WORD_BYTES + tail.length];
-    System.arraycopy(args.array(), args.offset(word), bytes, 0, MAX_WORD_BYTES);
+    byte[] bytes = Arrays.copyOf(args.copyStart(word, MAX_WORD_BYTES), MAX_WORD_BYTES + tail.length);
     System.arraycopy(tail, 0, bytes, MAX_WORD_BYTES, tail.length);
     return Bytes.wrap(bytes);
   }

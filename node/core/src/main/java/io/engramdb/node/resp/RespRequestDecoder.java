@@ -1,5 +1,12 @@
 package io.engramdb.node.resp;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import io.engramdb.node.command.StringValues;
+import io.engramdb.node.command.ChunkedWord;
+import io.engramdb.node.base.ChunkPool;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
@@ -8,7 +15,8 @@ import java.util.Arrays;
 
 /**
  * Takes one connection's requests out of a window of bytes, as ranges of its array: no object per
- * request or word, no copy.
+ * request or word, no copy. The caller may have a long word collected {@linkplain #beginChunks in
+ * chunks} instead, outside the window.
  *
  * <p>A state machine that stops anywhere and goes on when more bytes are there, without looking at
  * old ones again: the cost is linear in the bytes received, however they are split. Announced
@@ -36,6 +44,7 @@ public final class RespRequestDecoder {
     WORD_COUNT,
     WORD_LENGTH,
     WORD,
+    CHUNKS,
     INLINE,
     BROKEN
   }
@@ -105,6 +114,12 @@ public final class RespRequestDecoder {
   /** Length of the word that is being received. */
   private int wordBytes;
 
+  /** Collects the word in progress, if that lies outside the window. */
+  private ChunkedBytes.@Nullable Builder chunks;
+
+  private @Nullable LongConsumer discharge;
+  private long chunkedBytes;
+
   /** The request in progress is parsed only to find its end. */
   private boolean skipping;
 
@@ -155,7 +170,50 @@ public final class RespRequestDecoder {
   /** As {@link #pendingBytes}, but without what stands in front of a large word in progress. */
   public int unparsedBytes() {
     boolean large = state == State.WORD && wordBytes >= LARGE_WORD_BYTES && current >= complete;
-    return large ? end - position : pendingBytes();
+    if (chunks != null) {
+      return chunks.filledBytes();
+    }
+    long heldBytes = current < complete ? batch[current].chunkedBytes() : 0;
+    return large ? end - position : (int) (pendingBytes() + chunkedBytes + heldBytes);
+  }
+
+  /** The request in progress, without the word that is being received. */
+  public Args requestInProgress() {
+    return args;
+  }
+
+  /** The length of the word in progress if it could continue in chunks, otherwise 0. */
+  public int longWordBytes() {
+    boolean isLong = state == State.WORD && wordBytes >= StringValues.MIN_CHUNKED_BYTES;
+    return isLong && !skipping && args.count() > 0 && end - position < wordBytes ? wordBytes : 0;
+  }
+
+  /**
+   * Moves the start of that word out of the window, whose end moves back accordingly. The caller
+   * adds the rest to {@link #openChunks}.
+   *
+   * @param newDischarge see {@link ChunkedWord}
+   * @return the new end of the window
+   */
+  public int beginChunks(ChunkPool pool, LongConsumer newDischarge) {
+    chunks = new ChunkedBytes.Builder(wordBytes, pool);
+    chunks.add(buffer, position, end - position);
+    discharge = newDischarge;
+    chunkedBytes += wordBytes;
+    end = position;
+    wordBytes = 0;
+    state = State.CHUNKS;
+    return end;
+  }
+
+  /** The word in chunks that still lacks bytes, or null. */
+  public ChunkedBytes.@Nullable Builder openChunks() {
+    return state == State.CHUNKS ? chunks : null;
+  }
+
+  /** The announced bytes of the words in chunks of the request in progress. */
+  public long chunkedBytes() {
+    return chunkedBytes;
   }
 
   /**
@@ -167,7 +225,8 @@ public final class RespRequestDecoder {
 
   /** Arguments that the request in progress has announced and not completed. */
   public long missingArguments() {
-    return state == State.WORD || state == State.WORD_LENGTH ? wordsLeft : 0;
+    boolean inWords = state == State.WORD || state == State.CHUNKS || state == State.WORD_LENGTH;
+    return inWords ? wordsLeft : 0;
   }
 
   /** The most arguments that the request in progress can have in a window of that size. */
@@ -224,6 +283,12 @@ public final class RespRequestDecoder {
     }
     skipping = true;
     args = new Args();
+    chunkedBytes = 0;
+    if (chunks != null) {
+      wordBytes = chunks.missingBytes();
+      chunks = null;
+      state = State.WORD;
+    }
     dropSkipped();
   }
 
@@ -259,6 +324,8 @@ public final class RespRequestDecoder {
     state = State.BROKEN;
     batch = new Args[] {new Args()};
     args = new Args();
+    chunks = null;
+    chunkedBytes = 0;
     buffer = NOTHING;
     current = 0;
     complete = 0;
@@ -331,6 +398,7 @@ public final class RespRequestDecoder {
     args = free;
     starts[complete] = requestStart;
     complete++;
+    chunkedBytes = 0;
     requestStart = position;
   }
 
@@ -362,6 +430,13 @@ public final class RespRequestDecoder {
           if (takeWord()) {
             return Outcome.REQUEST;
           }
+        }
+        case CHUNKS -> {
+          if (Objects.requireNonNull(chunks).missingBytes() > 0) {
+            return Outcome.INCOMPLETE;
+          }
+          // Only its line end remains.
+          state = State.WORD;
         }
         case INLINE -> {
           if (!readInline()) {
@@ -481,7 +556,10 @@ public final class RespRequestDecoder {
 
   /** Takes the word that is complete; true if it was the request's last one. */
   private boolean takeWord() {
-    if (!skipping) {
+    if (chunks != null) {
+      args.add(new ChunkedWord(chunks.buildPinned(), discharge));
+      chunks = null;
+    } else if (!skipping) {
       args.add(position, wordBytes);
     }
     position += wordBytes + 2;

@@ -1,5 +1,7 @@
 package io.engramdb.node.session;
 
+import org.jspecify.annotations.Nullable;
+import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -12,6 +14,12 @@ public interface RequestHandler {
 
   /** A certificate has changed the user in {@link #state}, before the first request. */
   default void loggedIn() {}
+
+  /**
+   * Where to take chunks for the next word of an incomplete request, or null if that word is none of
+   * its command's {@link io.engramdb.node.command.StringValues}.
+   */
+  @Nullable ChunkPool chunksForNextWord(Args incomplete);
 
   /** Announces requests that will be submitted next. */
   void preview(Args[] batch, int count);

@@ -1,5 +1,6 @@
 package io.engramdb.node.session;
 
+import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.CatalogPort;
@@ -352,6 +353,11 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   }
 
   /** These requests will be submitted next, one by one. */
+  @Override
+  public @Nullable ChunkPool chunksForNextWord(Args incomplete) {
+    return executor.chunksForNextWord(incomplete);
+  }
+
   @Override
   public void preview(Args[] batch, int count) {
     shard.preview(batch, count, client.database);

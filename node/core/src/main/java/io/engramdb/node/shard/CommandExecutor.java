@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
@@ -188,6 +189,14 @@ public final class CommandExecutor implements TransactionPort {
   /** The command of a request, or null. */
   public @Nullable CommandSpec resolve(Args args) {
     return table.resolve(args);
+  }
+
+  /** The shard's pool if the next word of an incomplete request may lie in chunks, or null. */
+  public @Nullable ChunkPool chunksForNextWord(Args incomplete) {
+    CommandSpec spec = table.resolve(incomplete);
+    return spec != null && spec.stringValues().includes(incomplete.count())
+        ? keyspaces.chunkPool()
+        : null;
   }
 
   /** These requests of one pipeline are about to run, one after the other. */
@@ -757,7 +766,11 @@ public final class CommandExecutor implements TransactionPort {
     if (spec.isExec() && !client.transaction.failed) {
       costs.require(client.transaction);
     }
-    costs.require(spec, args);
+    if (context.recorder == null) {
+      costs.requireSharingChunks(spec, args);
+    } else {
+      costs.require(spec, args);
+    }
     if (context.inScript && spec.isWrite()) {
       costs.requireToJoin(pipeline.recorder().sizeBytes());
     }

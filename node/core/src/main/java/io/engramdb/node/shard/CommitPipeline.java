@@ -282,7 +282,7 @@ public final class CommitPipeline {
     }
     openSinceNanos = scheduler.nanoTime();
     // Nothing is open, so the waiters of the open number wait for this very record.
-    enqueue(kind, bytes, bytes.length, true);
+    enqueue(kind, new RecordPart(bytes), true);
   }
 
   private boolean isTimeToSeal() {
@@ -334,11 +334,11 @@ public final class CommitPipeline {
     int effects = record.effectCount();
     boolean labeled = record.isLabeled();
     int flags = EffectCodec.FIRST_PART;
-    for (byte[] part : record.detachParts()) {
+    for (RecordPart part : record.detachParts()) {
       seal(part, flags, 0, labeled, false);
       flags = 0;
     }
-    seal(record.detach(), flags | EffectCodec.LAST_PART, effects, labeled, completes);
+    seal(new RecordPart(record.detach()), flags | EffectCodec.LAST_PART, effects, labeled, completes);
   }
 
   /** Logs the last time of an era in an empty record, for which no reply waits. */
@@ -347,27 +347,27 @@ public final class CommitPipeline {
     byte[] bytes = new byte[EffectCodec.HEADER_BYTES];
     runningChecksum =
         EffectCodec.seal(bytes, bytes.length, EffectCodec.WHOLE, 0, lastLogTime, runningChecksum);
-    enqueue(Kind.DATA, bytes, bytes.length, false);
+    enqueue(Kind.DATA, new RecordPart(bytes), false);
   }
 
   /** Seals a whole record, or a part of a larger run; replies wait for the last part. */
-  private void seal(byte[] bytes, int flags, int effects, boolean labeled, boolean completes) {
+  private void seal(RecordPart bytes, int flags, int effects, boolean labeled, boolean completes) {
     runningChecksum =
-        EffectCodec.seal(bytes, bytes.length, flags, effects, lastLogTime, runningChecksum);
+        EffectCodec.seal(bytes, flags, effects, lastLogTime, runningChecksum);
     if (labeled) {
-      EffectCodec.markLabeled(bytes);
+      EffectCodec.markLabeled(bytes.head());
     }
-    enqueue(Kind.DATA, bytes, bytes.length, completes).effects = effects;
+    enqueue(Kind.DATA, bytes, completes).effects = effects;
   }
 
-  private PendingRecord enqueue(Kind kind, byte[] bytes, int length, boolean completes) {
+  private PendingRecord enqueue(Kind kind, RecordPart bytes, boolean completes) {
     ArrayList<ShardClient> waiters = completes ? openWaiters : NO_WAITERS;
     PendingRecord record =
         new PendingRecord(
-            openSequence, kind, bytes, length, completes, waiters, runningChecksum, lastLogTime);
+            openSequence, kind, bytes, completes, waiters, runningChecksum, lastLogTime);
     record.executedNanos = openSinceNanos;
     ready.addLast(record);
-    readyBytes += length;
+    readyBytes += record.length;
     if (completes) {
       openSequence++;
       openWaiters = spareList();

@@ -68,6 +68,14 @@ public final class EffectCodec {
     return checksum;
   }
 
+  /** As {@link #seal(byte[], int, int, int, long, int)}. */
+  static int seal(RecordPart record, int parts, int effectCount, long timeMs, int previousChecksum) {
+    CRC32C crc = beginChecksum(previousChecksum);
+    record.forEachBodyPiece(crc::update);
+    writeHeader(record.head(), parts, effectCount, timeMs, (int) crc.getValue());
+    return (int) crc.getValue();
+  }
+
   /**
    * Fills the header in front of a body.
    *
@@ -93,13 +101,18 @@ public final class EffectCodec {
 
   /** The running checksum after a record with this body. */
   static int checksum(int previousChecksum, byte[] body, int offset, int length) {
+    CRC32C crc = beginChecksum(previousChecksum);
+    crc.update(body, offset, length);
+    return (int) crc.getValue();
+  }
+
+  private static CRC32C beginChecksum(int previousChecksum) {
     CRC32C crc = new CRC32C();
     crc.update(previousChecksum >>> 24);
     crc.update(previousChecksum >>> 16 & 0xFF);
     crc.update(previousChecksum >>> 8 & 0xFF);
     crc.update(previousChecksum & 0xFF);
-    crc.update(body, offset, length);
-    return (int) crc.getValue();
+    return crc;
   }
 
   /** Whether the bytes can be a record of this format at all. */

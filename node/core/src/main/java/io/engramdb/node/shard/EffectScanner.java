@@ -1,5 +1,9 @@
 package io.engramdb.node.shard;
 
+import java.util.Map;
+import io.engramdb.node.command.StringValues;
+import io.engramdb.node.command.ChunkedWord;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.command.Args;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
@@ -17,6 +21,7 @@ final class EffectScanner {
   }
 
   private final byte[] body;
+  private final Map<Integer, ChunkedBytes.Pin> chunked;
   private final Args args = new Args();
   private int at;
   private int effectCount;
@@ -26,7 +31,17 @@ final class EffectScanner {
   private int originLength;
 
   EffectScanner(byte[] body, int from) {
+    this(body, from, Map.of());
+  }
+
+  /**
+   * A scanner for one pass, which closes the pins as it advances.
+   *
+   * @param chunked the words whose bytes the body leaves out, by the offset that they would have
+   */
+  EffectScanner(byte[] body, int from, Map<Integer, ChunkedBytes.Pin> chunked) {
     this.body = body;
+    this.chunked = chunked;
     at = from;
   }
 
@@ -43,6 +58,7 @@ final class EffectScanner {
   /** Advances to the next item. */
   Item next() {
     if (at == body.length) {
+      args.reset(body);
       return Item.END;
     }
     int first = varint();
@@ -52,8 +68,7 @@ final class EffectScanner {
       database = first;
       args.reset(body);
       for (int i = 0; i < words; i++) {
-        int length = skipBytes();
-        args.add(at - length, length);
+        addWord(varint());
       }
       return Item.COMMAND;
     }
@@ -64,7 +79,8 @@ final class EffectScanner {
     }
     span = varint();
     cause = varint();
-    originLength = skipBytes();
+    originLength = varint();
+    skip(originLength);
     return Item.LABEL;
   }
 
@@ -103,14 +119,21 @@ final class EffectScanner {
     return effectCount;
   }
 
-  /** Skips a length and that many bytes, and returns the length. */
-  private int skipBytes() {
-    int length = varint();
+  private void addWord(int length) {
+    if (length >= StringValues.MIN_CHUNKED_BYTES
+        && chunked.get(at) instanceof ChunkedBytes.Pin pin) {
+      args.add(new ChunkedWord(pin, null));
+    } else {
+      skip(length);
+      args.add(at - length, length);
+    }
+  }
+
+  private void skip(int length) {
     if (length < 0 || length > body.length - at) {
       throw new IllegalStateException("an effect extends beyond the end of its record");
     }
     at += length;
-    return length;
   }
 
   private int varint() {

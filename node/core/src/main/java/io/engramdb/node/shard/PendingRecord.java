@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import java.util.Objects;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.shard.EffectLog.Kind;
 import io.engramdb.node.shard.EffectLog.Position;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRecord {
   final long sequence;
   final Kind kind;
-  byte @Nullable [] bytes;
+  private @Nullable RecordPart bytes;
   final int length;
 
   /** Whether its number commits with it: false for all parts of a run but the last. */
@@ -36,8 +37,7 @@ final class PendingRecord {
   PendingRecord(
       long sequence,
       Kind kind,
-      byte @Nullable [] bytes,
-      int length,
+      RecordPart bytes,
       boolean completes,
       ArrayList<ShardClient> waiters,
       int checksum,
@@ -45,7 +45,7 @@ final class PendingRecord {
     this.sequence = sequence;
     this.kind = kind;
     this.bytes = bytes;
-    this.length = length;
+    length = bytes.length();
     this.completes = completes;
     this.waiters = waiters;
     this.checksum = checksum;
@@ -54,12 +54,13 @@ final class PendingRecord {
 
   /** The record as it is sent. */
   byte[] encoded() {
-    byte[] whole = bytes;
+    RecordPart whole = bytes;
     Invariant.check(whole != null, "record %d was appended before", sequence);
-    return whole;
+    return whole.toArray();
   }
 
   void appended(Position position) {
+    Objects.requireNonNull(bytes).release();
     bytes = null;
 
     term = position.term();

@@ -23,7 +23,7 @@ final class RecordBuffer implements EffectRecorder {
   private final CommandMemory memory;
 
   /** Filled parts that precede {@link #array}, each with room for its header. */
-  private List<byte[]> parts = new ArrayList<>();
+  private List<RecordPart> parts = new ArrayList<>();
 
   private int partsBodyBytes;
 
@@ -61,8 +61,8 @@ final class RecordBuffer implements EffectRecorder {
   }
 
   /** Gives away all parts but the last, which {@link #detach} returns next; usually none. */
-  List<byte[]> detachParts() {
-    List<byte[]> filled = List.copyOf(parts);
+  List<RecordPart> detachParts() {
+    List<RecordPart> filled = List.copyOf(parts);
     parts.clear();
     partsBodyBytes = 0;
     return filled;
@@ -86,8 +86,12 @@ final class RecordBuffer implements EffectRecorder {
   /** Returns to an earlier {@link #sizeBytes} and {@link #effectCount} of the same record. */
   void truncate(int sizeBytes, int effects) {
     while (!parts.isEmpty() && sizeBytes <= partsBodyBytes + EffectCodec.HEADER_BYTES) {
-      array = parts.removeLast();
-      partsBodyBytes -= array.length - EffectCodec.HEADER_BYTES;
+      RecordPart last = parts.removeLast();
+      partsBodyBytes -= last.bodyBytes();
+      if (parts.isEmpty() || sizeBytes > partsBodyBytes + EffectCodec.HEADER_BYTES) {
+        array = last.toArray();
+      }
+      last.release();
     }
     end = sizeBytes - partsBodyBytes;
     effectCount = effects;
@@ -99,13 +103,13 @@ final class RecordBuffer implements EffectRecorder {
   RecordBuffer takeFront(int sizeBytes, int effects) {
     RecordBuffer front = new RecordBuffer(memory);
     int bodyBytes = sizeBytes - EffectCodec.HEADER_BYTES;
-    while (!parts.isEmpty() && parts.getFirst().length - EffectCodec.HEADER_BYTES < bodyBytes) {
-      byte[] part = parts.removeFirst();
+    while (!parts.isEmpty() && parts.getFirst().bodyBytes() < bodyBytes) {
+      RecordPart part = parts.removeFirst();
       front.parts.add(part);
-      front.partsBodyBytes += part.length - EffectCodec.HEADER_BYTES;
-      bodyBytes -= part.length - EffectCodec.HEADER_BYTES;
+      front.partsBodyBytes += part.bodyBytes();
+      bodyBytes -= part.bodyBytes();
     }
-    byte[] divided = parts.isEmpty() ? array : parts.getFirst();
+    byte[] divided = parts.isEmpty() ? array : parts.getFirst().toArray();
     front.end = EffectCodec.HEADER_BYTES + bodyBytes;
     front.array = Arrays.copyOf(divided, front.end);
     front.effectCount = effects;
@@ -117,7 +121,7 @@ final class RecordBuffer implements EffectRecorder {
       end -= bodyBytes;
       partsBodyBytes = 0;
     } else {
-      parts.set(0, rest);
+      parts.set(0, new RecordPart(rest)).release();
       partsBodyBytes -= front.partsBodyBytes + bodyBytes;
     }
     effectCount -= effects;
@@ -163,8 +167,16 @@ final class RecordBuffer implements EffectRecorder {
   @Override
   public void argument(ChunkedBytes.Pin string) {
     reserve(5);
-    end = EffectCodec.writeVarint(string.bytes().length(), array, end);
-    string.bytes().forEach(this::append);
+    int length = string.bytes().length();
+    end = EffectCodec.writeVarint(length, array, end);
+    int done = 0;
+    while (length - done > CommitPipeline.PART_BYTES) {
+      int piece = CommitPipeline.PART_BYTES - end;
+      memory.force(CommitPipeline.PART_BYTES);
+      addPart(new RecordPart(Arrays.copyOf(array, end), string.retain(), done, piece));
+      done += piece;
+    }
+    string.bytes().forEach(done, length - done, this::append);
     wordsMissing--;
   }
 
@@ -195,10 +207,14 @@ final class RecordBuffer implements EffectRecorder {
     memory.force(sizeBytes);
     byte[] part = new byte[sizeBytes];
     System.arraycopy(array, 0, part, 0, end);
-    parts.add(part);
-    partsBodyBytes = Math.addExact(partsBodyBytes, sizeBytes - EffectCodec.HEADER_BYTES);
-    end = EffectCodec.HEADER_BYTES;
+    addPart(new RecordPart(part));
     return part;
+  }
+
+  private void addPart(RecordPart part) {
+    parts.add(part);
+    partsBodyBytes = Math.addExact(partsBodyBytes, part.bodyBytes());
+    end = EffectCodec.HEADER_BYTES;
   }
 
   @Override
@@ -218,7 +234,7 @@ final class RecordBuffer implements EffectRecorder {
     effectCount++;
     wordsMissing = args.count();
     for (int word = 0; word < args.count(); word++) {
-      argument(args.array(), args.offset(word), args.length(word));
+      argument(args, word);
     }
   }
 

@@ -42,7 +42,7 @@ public final class ReplayExecutor extends HandlerContext {
   private final ClockRecorder clock = new ClockRecorder();
   private long appliedRecords;
   private long applyNanos;
-  private @Nullable OpenRun openRun;
+  private @Nullable SplitBatch openRun;
   private long openRunEpoch;
   private @Nullable EffectFilter filter;
 
@@ -63,7 +63,7 @@ public final class ReplayExecutor extends HandlerContext {
     keyedStates = KeyedState.allOf(keyspaces);
     memory
         .budget()
-        .track(MemoryBudget.Use.EFFECTS, () -> openRun == null ? 0 : openRun.bodyBytes());
+        .track(MemoryBudget.Use.EFFECTS, () -> openRun == null ? 0 : openRun.heapBytes());
     this.table = table;
   }
 
@@ -170,28 +170,29 @@ public final class ReplayExecutor extends HandlerContext {
     appliedRecords++;
     if (parts == EffectCodec.WHOLE) {
       Invariant.check(openRun == null, "a whole record inside a split run, epoch %d", epoch);
-      applyBody(record, EffectCodec.HEADER_BYTES, EffectCodec.effectCount(record));
+      applyBody(new EffectScanner(record, EffectCodec.HEADER_BYTES), EffectCodec.effectCount(record));
       return;
     }
     if ((parts & EffectCodec.FIRST_PART) != 0) {
       Invariant.check(openRun == null, "a split run inside another, epoch %d", epoch);
-      openRun = new OpenRun();
+      openRun = new SplitBatch();
       openRunEpoch = epoch;
     }
-    OpenRun run = openRun;
+    SplitBatch run = openRun;
     if (run == null) {
       throw new IllegalStateException("a part of a run whose beginning is missing");
     }
     if (keyspaces.tier() instanceof ColdTier tier) {
-      tier.spillForBatch(run.bodyBytes());
+      tier.spillForBatch(run.heapBytes());
     }
     memory.force(record.length);
-    run.add(record);
+    run.add(record, table, keyspaces.chunkPool());
     if ((parts & EffectCodec.LAST_PART) != 0) {
       long mark = memory.reservedBytes();
-      memory.reserve(HeapCost.ofArray(run.bodyBytes()));
+      memory.reserve(HeapCost.ofArray(run.flatBytes()));
       openRun = null;
-      applyBody(run.join(), 0, EffectCodec.effectCount(record));
+      memory.reserve(run.chunkBytes());
+      applyBody(run.join(), EffectCodec.effectCount(record));
       memory.releaseTo(mark);
     }
   }
@@ -210,10 +211,9 @@ public final class ReplayExecutor extends HandlerContext {
         expected);
   }
 
-  private void applyBody(byte[] body, int from, int effectCount) {
+  private void applyBody(EffectScanner scanner, int effectCount) {
     // A replica with a flash tier keeps the recently written values in memory.
     keyspaces.beginCommand(lastStampMs(), ExpiryMode.REPLAY, keyspaces.tier() != null);
-    EffectScanner scanner = new EffectScanner(body, from);
     while (scanner.nextCommand()) {
       Args effect = filter == null ? scanner.args() : filter.select(scanner.args());
       if (effect != null) {

@@ -1,5 +1,7 @@
 package io.engramdb.node.shard;
 
+import java.util.List;
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
@@ -38,12 +40,17 @@ final class RequestCosts {
     require(spec, args, 0);
   }
 
-  /** For a committed effect, which is not recorded again. */
-  void requireToReplay(CommandSpec spec, Args args) {
-    require(spec, args, 1);
+  /** The same where the effect will share the words in chunks, and take over their charge. */
+  void requireSharingChunks(CommandSpec spec, Args args) {
+    require(spec, args, args.sumOfChunked(ChunkedWord::transferableBytes));
   }
 
-  private void require(CommandSpec spec, Args args, int copiesSaved) {
+  /** For a committed effect, which is not recorded again. Its chunks are reserved already. */
+  void requireToReplay(CommandSpec spec, Args args) {
+    require(spec, args, contentBytes(args) + args.sumOfChunked(ChunkedWord::heapBytes));
+  }
+
+  private void require(CommandSpec spec, Args args, long savedBytes) {
     MemoryCost cost = spec.cost();
     long content = contentBytes(args);
     long growth = cost.grows() ? content : 0;
@@ -51,7 +58,7 @@ final class RequestCosts {
     if (cost.grows()) {
       memory.keep(growth + overhead);
     }
-    memory.require(growth + overhead + (cost.copies() - copiesSaved) * content);
+    memory.require(growth + overhead + cost.copies() * content - savedBytes);
   }
 
   /** For all queued writes together, so that a transaction is refused before its first change. */
@@ -101,14 +108,14 @@ final class RequestCosts {
 
   /** Whether other work holds enough memory, for the time being, to cover what a request lacks. */
   boolean waitingHelps(Args args, long missingBytes) {
-    return memory.budget().transientBytes() - HeapCost.ofArray(args.sizeBytes()) - IDLE_BYTES
+    return memory.budget().transientBytes() - args.heapBytes() - IDLE_BYTES
         >= missingBytes;
   }
 
   private static long contentBytes(Args args) {
     long bytes = 0;
     for (int i = 1; i < args.count(); i++) {
-      bytes += HeapCost.ofArray(args.length(i));
+      bytes += args.chunks(i) instanceof ChunkedWord word ? word.heapBytes() : HeapCost.ofArray(args.length(i));
     }
     return bytes;
   }

@@ -166,7 +166,8 @@ public final class Operation {
     out.word(name, 0, name.length);
     for (int word = 1; word < request.count(); word++) {
       if (word != command.keyWord()) {
-        out.word(request.array(), request.offset(word), request.length(word));
+        out.varint(request.length(word));
+        request.forEachPiece(word, out::bytes);
       }
     }
     return new Operation(stamp, database, key, out.body(), command);

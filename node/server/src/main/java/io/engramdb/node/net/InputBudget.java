@@ -32,6 +32,9 @@ final class InputBudget {
     /** Cost of the buffer that was granted; 0 while the connection has none. */
     private long grantedBytes;
 
+    /** The part of the grant for words in chunks, which a larger buffer does not replace. */
+    private long chunkBytes;
+
     /** The value of {@link #advances} when {@link #hasAdvanced} was last asked. */
     private long seenAdvances;
 
@@ -45,6 +48,15 @@ final class InputBudget {
 
     long grantedBytes() {
       return grantedBytes;
+    }
+
+    long chunkBytes() {
+      return chunkBytes;
+    }
+
+    /** What must be available for a grant of this cost. */
+    private long newBytes(long costBytes) {
+      return costBytes - chunkBytes;
     }
   }
 
@@ -118,7 +130,7 @@ final class InputBudget {
     }
     // Complete requests release their buffers by themselves; those in the queue wait for this one.
     long queuedBytes = queue.stream().skip(1).mapToLong(other -> other.grantedBytes).sum();
-    return makeRoom(queuedBytes + costBytes, costBytes);
+    return makeRoom(queuedBytes + costBytes, ticket.newBytes(costBytes));
   }
 
   /** Shrinks the data for a client that takes no replies until it has sent its whole pipeline. */
@@ -138,13 +150,26 @@ final class InputBudget {
     ticket.queued = true;
     queue.add(ticket);
     // The old buffer stays charged in this comparison: both exist while the bytes are copied.
-    boolean granted = fitsShare(ticket, costBytes) && costBytes <= budget.availableBytes();
+    boolean granted = fitsShare(ticket, costBytes) && ticket.newBytes(costBytes) <= budget.availableBytes();
     setWaiting(ticket, !granted);
     if (granted) {
       grantedBytes += costBytes - ticket.grantedBytes;
       ticket.grantedBytes = costBytes;
     }
     return granted;
+  }
+
+  /** That much of the grant is for another word in chunks. */
+  void assignToChunks(Ticket ticket, long bytes) {
+    ticket.chunkBytes += bytes;
+  }
+
+  /** An effect has taken over a word in chunks. */
+  void dischargeChunks(Ticket ticket, long bytes) {
+    long discharged = Math.min(bytes, ticket.chunkBytes);
+    ticket.chunkBytes -= discharged;
+    ticket.grantedBytes -= discharged;
+    grantedBytes -= discharged;
   }
 
   private boolean fitsShare(Ticket ticket, long costBytes) {
@@ -166,7 +191,7 @@ final class InputBudget {
   boolean mustShrink(Ticket ticket, long costBytes) {
     boolean oldest = !queue.isEmpty() && ticket.equals(queue.getFirst());
     return oldest
-        ? !fitsShare(ticket, costBytes) || costBytes > budget.availableBytes()
+        ? !fitsShare(ticket, costBytes) || ticket.newBytes(costBytes) > budget.availableBytes()
         : !couldFit(costBytes);
   }
 
@@ -205,6 +230,7 @@ final class InputBudget {
     if (ticket.grantedBytes > 0) {
       grantedBytes -= ticket.grantedBytes;
       ticket.grantedBytes = 0;
+      ticket.chunkBytes = 0;
       retrySoon();
     }
   }
@@ -216,7 +242,7 @@ final class InputBudget {
   /** Takes memory from other uses for a waiting request, if it is the oldest. */
   void reclaimFor(Ticket ticket, long costBytes) {
     if (ticket.waiting && ticket.equals(queue.getFirst()) && fitsShare(ticket, costBytes)) {
-      budget.reclaim(costBytes);
+      budget.reclaim(ticket.newBytes(costBytes));
     }
   }
 

@@ -1,5 +1,8 @@
 package io.engramdb.node.net;
 
+import io.engramdb.node.session.RequestHandler;
+import io.engramdb.node.base.ChunkPool;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.resp.RespRequestDecoder;
 import io.netty.buffer.ByteBuf;
@@ -11,7 +14,8 @@ import io.netty.buffer.ByteBuf;
  * are executed from there. Only what is left over, a part of a request or requests that could not
  * be taken yet, moves into an array of the connection's own. Once a request has outgrown a read,
  * that array needs a grant from the {@link InputBudget} and is sized for the whole announced
- * argument. A request that gets none is skipped. Event loop only.
+ * argument. A request that gets none is skipped. A long string value needs a grant too, but goes
+ * straight into chunks. Event loop only.
  */
 final class RequestInput {
 
@@ -81,8 +85,12 @@ final class RequestInput {
   }
 
   /** Bytes that belong to no executed request. */
-  int pendingBytes() {
-    return decoder.pendingBytes();
+  long pendingBytes() {
+    return decoder.pendingBytes() + decoder.chunkedBytes() - missingChunkBytes();
+  }
+
+  private int missingChunkBytes() {
+    return decoder.openChunks() instanceof ChunkedBytes.Builder word ? word.missingBytes() : 0;
   }
 
   /** As {@link #pendingBytes}, as CLIENT LIST shows it. */
@@ -92,7 +100,7 @@ final class RequestInput {
 
   /** Room behind the pending bytes. */
   int freeBytes() {
-    return own.length - ownEnd;
+    return own.length - ownEnd + missingChunkBytes();
   }
 
   /** Whether the request in progress waits for memory. */
@@ -107,7 +115,18 @@ final class RequestInput {
    * @param limitBytes the largest request
    * @return false if the request waits for memory
    */
-  boolean fill(ByteBuf source, long limitBytes) {
+  boolean fill(ByteBuf source, long limitBytes, RequestHandler session) {
+    if (decoder.openChunks() instanceof ChunkedBytes.Builder word) {
+      int bytes = Math.min(source.readableBytes(), word.missingBytes());
+      word.add(bytes, source::readBytes);
+      recentBytes += bytes;
+      return true;
+    }
+    if (decoder.longWordBytes() > 0
+        && session.chunksForNextWord(decoder.requestInProgress()) instanceof ChunkPool pool) {
+      beginChunks(pool, limitBytes);
+      return !isWaiting();
+    }
     int pending = decoder.pendingBytes();
     if (pending <= Math.min(MOVED_BYTES, smallLimit())
         && ticket.grantedBytes() == 0
@@ -134,6 +153,31 @@ final class RequestInput {
     return true;
   }
 
+  /** Continues the word in progress in chunks, unless the request waits or is skipped. */
+  private void beginChunks(ChunkPool pool, long limitBytes) {
+    int pending = decoder.pendingBytes();
+    // A granted buffer begins with its request, and has room for the options after the value.
+    boolean moves = decoder.keepFrom() > 0 || freeBytes() < LEAST_OWN_BYTES;
+    int size = moves ? pending + LEAST_OWN_BYTES : own.length;
+    long wordCost = ChunkedBytes.heapBytesOf(decoder.longWordBytes());
+    wantedBytes = cost(size) + wordCost;
+    if (pending + decoder.missingBytes() > largestBytes(limitBytes)
+        || !(budget.couldFit(wantedBytes) || budget.makeRoom(wantedBytes))) {
+      skip();
+    } else if (budget.acquire(ticket, wantedBytes)) {
+      budget.assignToChunks(ticket, wordCost);
+      if (moves) {
+        moveTo(new byte[size]);
+      }
+      ownEnd = decoder.beginChunks(pool, bytes -> budget.dischargeChunks(ticket, bytes));
+    }
+  }
+
+  /** What the limit of a request leaves for its buffer. */
+  private long largestBytes(long limitBytes) {
+    return Math.min(limitBytes, MAX_ARRAY_BYTES - LEAST_OWN_BYTES) - decoder.chunkedBytes();
+  }
+
   /** The largest buffer that needs no grant. */
   private int smallLimit() {
     return budget.isScarce() ? InputBudget.SCARCE_BYTES : SCRATCH_BYTES;
@@ -143,7 +187,7 @@ final class RequestInput {
   private boolean grow(long limitBytes) {
     int pending = decoder.pendingBytes();
     long needed = pending + Math.max(1, decoder.missingBytes());
-    long largest = Math.min(limitBytes, MAX_ARRAY_BYTES - LEAST_OWN_BYTES);
+    long largest = largestBytes(limitBytes);
     long least = needed + LEAST_OWN_BYTES;
     long arguments = decoder.missingArguments();
     boolean doubles = arguments == 0 || arguments > FEW_ARGUMENTS;
@@ -164,12 +208,15 @@ final class RequestInput {
       }
       decoder.reserveArguments(decoder.argumentsWithin(size));
     }
-    byte[] larger = new byte[(int) size];
-    System.arraycopy(own, decoder.keepFrom(), larger, 0, pending);
-    own = larger;
-    ownEnd = pending;
-    decoder.window(own, 0, ownEnd);
+    moveTo(new byte[(int) size]);
     return true;
+  }
+
+  private void moveTo(byte[] buffer) {
+    ownEnd = decoder.pendingBytes();
+    System.arraycopy(own, decoder.keepFrom(), buffer, 0, ownEnd);
+    own = buffer;
+    decoder.window(own, 0, ownEnd);
   }
 
   /** Makes room for the preferred size, so that a request of many arguments is copied rarely. */
@@ -180,11 +227,12 @@ final class RequestInput {
   }
 
   private long cost(long size) {
-    return HeapCost.ofArray(size) + RespRequestDecoder.indexBytes(decoder.argumentsWithin(size));
+    return HeapCost.ofArray(size) + RespRequestDecoder.indexBytes(decoder.argumentsWithin(size)) + ticket.chunkBytes();
   }
 
   private void skip() {
     decoder.skipRequest();
+    budget.dischargeChunks(ticket, ticket.chunkBytes());
     requestEnded();
   }
 

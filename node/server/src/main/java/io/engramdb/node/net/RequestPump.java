@@ -73,7 +73,7 @@ final class RequestPump {
       } else {
         while (needsBytes()
             && read.isReadable()
-            && input.fill(read, server.limits().inputBytes())) {
+            && input.fill(read, server.limits().inputBytes(), session)) {
           submitWindow(session);
         }
       }
@@ -97,7 +97,7 @@ final class RequestPump {
         return;
       }
       int before = chunk.readableBytes();
-      if (!input.fill(chunk, server.limits().inputBytes())) {
+      if (!input.fill(chunk, server.limits().inputBytes(), session)) {
         return;
       }
       int taken = before - chunk.readableBytes();

@@ -2,6 +2,7 @@ package io.engramdb.node.net;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.command.ReplyPages;
@@ -111,7 +112,11 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
     }
     writer.array(request.count());
     for (int i = 0; i < request.count(); i++) {
-      writer.bulk(request.array(), request.offset(i), request.length(i));
+      if (request.chunks(i) instanceof ChunkedWord word) {
+        writer.bulk(word.bytes(), 0, request.length(i), _ -> {});
+      } else {
+        writer.bulk(request.array(), request.offset(i), request.length(i));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
@@ -89,6 +90,11 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   @Override
   public void loggedIn() {
     dispatcher.backends.shareLogin();
+  }
+
+  @Override
+  public @Nullable ChunkPool chunksForNextWord(Args incomplete) {
+    return endpoint.chunksForNextWord(incomplete);
   }
 
   @Override

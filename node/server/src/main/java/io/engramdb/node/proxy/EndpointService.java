@@ -1,5 +1,6 @@
 package io.engramdb.node.proxy;
 
+import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
 import io.engramdb.node.cluster.ClusterView;
@@ -149,6 +150,10 @@ public final class EndpointService implements SessionFactory {
 
   @Nullable CommandSpec resolve(Args args) {
     return executor.resolve(args);
+  }
+
+  @Nullable ChunkPool chunksForNextWord(Args incomplete) {
+    return executor.chunksForNextWord(incomplete);
   }
 
   Policy policyOf(@Nullable CommandSpec spec, Args args) {

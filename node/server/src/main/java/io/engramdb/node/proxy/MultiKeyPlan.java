@@ -85,7 +85,7 @@ final class MultiKeyPlan implements Plan {
 
   private static void append(Request part, Args args, int from, int to) {
     for (int i = from; i < to; i++) {
-      part.args().add(args.offset(i), args.length(i));
+      part.args().add(args, i);
     }
   }
 

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.ChunkPool;
+import io.engramdb.node.command.StringValues;
+import io.engramdb.node.command.ChunkedWord;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.engine.Entry;
@@ -76,8 +80,25 @@ class LongStringTest {
     KeyspaceValidator.validate(replica.keyspaces);
   }
 
+  /** Passes long values in chunks, and releases them afterwards, as a connection does. */
   private String call(List<String> words) {
-    return shard.node.call(words);
+    Args flat = MeteredShard.args(words);
+    StringValues values = shard.node.table.resolve(flat).stringValues();
+    ChunkPool pool = shard.node.keyspaces.chunkPool();
+    Args request = new Args();
+    request.reset(flat.array());
+    for (int i = 0; i < flat.count(); i++) {
+      if (values.includes(i) && flat.length(i) > ChunkedBytes.CHUNK_BYTES && random.nextBoolean()) {
+        ChunkedBytes.Builder word = new ChunkedBytes.Builder(flat.length(i), pool);
+        flat.forEachPiece(i, word::add);
+        request.add(new ChunkedWord(word.buildPinned(), null));
+      } else {
+        request.add(flat, i);
+      }
+    }
+    String reply = shard.node.call(request);
+    request.reset(flat.array());
+    return reply;
   }
 
   private void check(StringModel.Step step, String reply) {

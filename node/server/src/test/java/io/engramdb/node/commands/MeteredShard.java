@@ -201,6 +201,11 @@ final class MeteredShard {
     return settle();
   }
 
+  String call(Args request) {
+    submit(request);
+    return settle();
+  }
+
   /** Submits a request that may have to wait. Returns whether it does. */
   boolean isHeldBack(List<String> words) {
     Client client = clients.getLast();

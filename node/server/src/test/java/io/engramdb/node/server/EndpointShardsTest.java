@@ -9,6 +9,8 @@ import static io.engramdb.node.server.Pipelines.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.script.ScriptCache;
@@ -63,6 +65,32 @@ class EndpointShardsTest {
 
   private static boolean move(String key, int node) throws Exception {
     return cluster.move(key, node);
+  }
+
+  @Test
+  void longValuesReachBothShardsAloneInPairsAndInTransactions() throws Exception {
+    String first = "12345".repeat(60_000);
+    String second = "abcdefg".repeat(50_000);
+    String set = "*3\r\n$3\r\nSET\r\n";
+    client.send(set + bulks("a", first) + set + bulks("b", second));
+    checkLongValues(first, second, "+OK|", "+OK|");
+    client.send("*5\r\n" + bulks("MSET", "a", second, "b", first));
+    checkLongValues(second, first, "+OK|");
+    client.send("MULTI\r\n" + set + bulks("a", first) + set + bulks("b", second) + "EXEC\r\n");
+    checkLongValues(first, second, "+OK|", "+QUEUED|", "+QUEUED|", "*2|+OK|+OK|");
+  }
+
+  private static String bulks(String... words) {
+    return Stream.of(words)
+        .map(word -> "$" + word.length() + "\r\n" + word + "\r\n")
+        .collect(Collectors.joining());
+  }
+
+  private void checkLongValues(String a, String b, String... replies) throws IOException {
+    for (String reply : replies) {
+      assertEquals(reply, client.reply());
+    }
+    assertTrue(other.ask("MGET a b").equals("*2|" + bulks(a, b).replace("\r\n", "|")));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.config.ConfigException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,23 @@ class RenamedCommandsTest {
       assertTrue(node.client.ask("STORE k GET EX 100").startsWith("-NOPERM"));
       String script = "EVAL \"return redis.call('store','k','GET','EX','100')\" 0";
       assertTrue(node.client.ask(script).startsWith("-ERR ACL failure in script: No permissions"));
+    }
+  }
+
+  @Test
+  void aValueInChunksReachesItsCommandMonitorsAndTheSlowLog(@TempDir Path directory)
+      throws Exception {
+    try (LoneNode node = new LoneNode(directory, "--rename-command", "set", "store");
+        RespSocket monitor = new RespSocket(node.port)) {
+      assertEquals("+OK|", node.client.ask("CONFIG SET slowlog-log-slower-than 0"));
+      assertEquals("+OK|", monitor.ask("MONITOR"));
+      String value = "v".repeat(300_000);
+      node.client.send("*3\r\n$5\r\nSTORE\r\n$1\r\nk\r\n$300000\r\n" + value + "\r\n");
+      assertEquals("+OK|", node.client.reply());
+
+      assertTrue(monitor.reply().endsWith("\"set\" \"k\" \"" + value + "\"|"));
+      assertTrue(node.client.ask("SLOWLOG GET").contains("vv... (299872 more bytes)"));
+      assertTrue(node.client.ask("GET k").equals("$300000|" + value + "|"));
     }
   }
 

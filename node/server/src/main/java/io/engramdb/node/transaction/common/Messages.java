@@ -1,5 +1,6 @@
 package io.engramdb.node.transaction.common;
 
+import io.engramdb.node.command.ChunkedWord;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.engramdb.node.base.Bytes;
@@ -44,16 +45,21 @@ public final class Messages {
   public static List<ByteString> wordsOf(Args args) {
     List<ByteString> words = new ArrayList<>(args.count());
     for (int i = 0; i < args.count(); i++) {
-      words.add(UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
+      words.add(
+          args.chunks(i) instanceof ChunkedWord word
+              ? wordOf(word.pin())
+              : UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
     }
     return words;
   }
 
-  /** A copy that keeps the chunks apart. */
-  static ByteString copyOf(ChunkedBytes string) {
+  /** Shares the chunks, and pins them for good. */
+  static ByteString wordOf(ChunkedBytes.Pin pin) {
+    ChunkedBytes string = pin.retain().bytes();
     List<ByteString> pieces = new ArrayList<>();
     string.forEach(
-        (array, offset, length) -> pieces.add(ByteString.copyFrom(array, offset, length)));
+        (array, offset, length) ->
+            pieces.add(UnsafeByteOperations.unsafeWrap(array, offset, length)));
     return ByteString.copyFrom(pieces);
   }
 
