@@ -2,54 +2,105 @@ package io.engramdb.node.base;
 
 import static io.engramdb.node.base.ChunkedBytes.CHUNK_BYTES;
 
+import io.engramdb.node.base.MemoryBudget.Use;
+import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the chunks of removed strings to new ones. A full cache then leaves the collector no holes
- * to compact. Shard thread only.
+ * to compact, also when it evicts many strings for one very long request.
+ *
+ * <p>The pool is not in the ledger, because it occupies only available memory and yields it to any
+ * other use. Shard thread only.
  */
 @NullMarked
 public final class ChunkPool {
   /** Keeps nothing, so any thread may use it. */
-  public static final ChunkPool NONE = new ChunkPool(0);
+  public static final ChunkPool NONE = new ChunkPool(null);
 
-  private static final long MAX_BYTES = 16 << 20;
-  private static final int HEAP_SHARE = 128;
+  /** What it may hold beside data that are at their limit, and its part of a small heap. */
+  private static final long FULL_CACHE_BYTES = 16 << 20;
+
+  private static final int FULL_CACHE_SHARE = 128;
+
+  /** A replica applies the evictions for a request as soon as its client begins to send it. */
+  private static final int MAX_IDLE_TICKS = 100;
 
   /** With assertions, a read of a released chunk finds this instead of plausible content. */
   private static final byte RELEASED = (byte) 0xDD;
 
   private static final boolean FILLS_RELEASED = ChunkPool.class.desiredAssertionStatus();
 
-  private final ArrayDeque<byte[]> free = new ArrayDeque<>(0);
-  private final long capacity;
+  private final @Nullable MemoryBudget budget;
 
-  public ChunkPool(long heapBytes) {
-    capacity = Math.min(MAX_BYTES, heapBytes / HEAP_SHARE) / CHUNK_BYTES;
+  /** Soft, because some large allocations come before the next {@link #trim}. */
+  private SoftReference<ArrayDeque<byte[]>> free = new SoftReference<>(null);
+
+  private int idleTicks;
+
+  ChunkPool(@Nullable MemoryBudget budget) {
+    this.budget = budget;
   }
 
-  public long heapBytes() {
-    return free.size() * HeapCost.ofArray(CHUNK_BYTES);
+  /** The number of chunks. */
+  public int size() {
+    return free.get() instanceof ArrayDeque<byte[]> chunks ? chunks.size() : 0;
   }
 
-  /** An array with any content, which the caller must overwrite entirely. */
-  byte[] take(int length) {
-    return length == CHUNK_BYTES && !free.isEmpty() ? free.removeLast() : new byte[length];
-  }
-
-  /** Takes an array that nobody else refers to. Returns false if the pool is full. */
-  boolean offer(byte[] chunk) {
-    if (free.size() >= capacity) {
-      return false;
+  /** A chunk with any content, which the caller must overwrite entirely; null if there is none. */
+  byte @Nullable [] poll() {
+    if (free.get() instanceof ArrayDeque<byte[]> chunks) {
+      idleTicks = 0;
+      return chunks.pollLast();
     }
-    if (chunk.length == CHUNK_BYTES) {
-      if (FILLS_RELEASED) {
-        Arrays.fill(chunk, RELEASED);
+    return null;
+  }
+
+  /** How many more chunks it takes while that much of the available memory is needed. */
+  int room(long neededBytes) {
+    if (budget == null) {
+      return 0;
+    }
+    long fullCacheBytes = Math.min(FULL_CACHE_BYTES, budget.heapBytes() / FULL_CACHE_SHARE);
+    long unusedDataBytes = budget.currentDataLimitBytes() - budget.usedBytes(Use.DATA);
+    long limitBytes =
+        Math.min(
+            fullCacheBytes + Math.clamp(unusedDataBytes, 0, budget.valueLimitBytes()),
+            budget.availableBytes() - neededBytes);
+    return (int) (Math.max(0, limitBytes) / HeapCost.ofArray(CHUNK_BYTES)) - size();
+  }
+
+  /** Takes a whole chunk that nobody else refers to, where it has {@link #room}. */
+  void add(byte[] chunk) {
+    ArrayDeque<byte[]> chunks = free.get();
+    if (chunks == null) {
+      chunks = new ArrayDeque<>();
+      free = new SoftReference<>(chunks);
+    }
+    if (FILLS_RELEASED) {
+      Arrays.fill(chunk, RELEASED);
+    }
+    chunks.addLast(chunk);
+    idleTicks = 0;
+  }
+
+  /** Drops the chunks whose memory other uses have taken, or are about to take. */
+  void trim(long neededBytes) {
+    if (free.get() instanceof ArrayDeque<byte[]> chunks && !chunks.isEmpty()) {
+      for (int excess = -room(neededBytes); excess > 0; excess--) {
+        chunks.removeFirst();
       }
-      free.addLast(chunk);
     }
-    return true;
+  }
+
+  /** Call it ten times a second. An unused pool becomes empty. */
+  public void tick() {
+    trim(0);
+    if (++idleTicks == MAX_IDLE_TICKS) {
+      free.clear();
+    }
   }
 }

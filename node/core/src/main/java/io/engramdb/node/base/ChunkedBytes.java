@@ -218,9 +218,11 @@ public final class ChunkedBytes {
 
   /** Gives the chunks that no pin needs to a pool. Any later access to the content throws. */
   public void recycle(ChunkPool pool) {
-    for (int i = chunkCount(length) - 1; i >= 0; i--) {
-      if (!isShared(i) && !pool.offer(chunks[i])) {
-        break;
+    int room = pool.room(0);
+    for (int i = chunkCount(length) - 1; i >= 0 && room > 0; i--) {
+      if (chunks[i].length == CHUNK_BYTES && !isShared(i)) {
+        pool.add(chunks[i]);
+        room--;
       }
     }
     chunks = RECYCLED;
@@ -255,12 +257,19 @@ public final class ChunkedBytes {
 
   /** Keeps the present content readable. Copies only the table. */
   public Pin pin() {
+    return pin(0, length);
+  }
+
+  /** Pins only the chunks of a range, which begins at {@code from % CHUNK_BYTES} in the result. */
+  public Pin pin(int from, int count) {
+    int end = Objects.checkFromIndexSize(from, count, length) + count;
     if (sharing == null) {
       sharing = new Sharing();
       sharing.hasOwner = true;
     }
     unshared = null;
-    return new Pin(new ChunkedBytes(Arrays.copyOf(chunks, chunkCount(length)), length), sharing);
+    byte[][] pinned = Arrays.copyOfRange(chunks, from / CHUNK_BYTES, chunkCount(end));
+    return new Pin(new ChunkedBytes(pinned, from % CHUNK_BYTES + count), sharing);
   }
 
   /**
@@ -308,10 +317,10 @@ public final class ChunkedBytes {
     }
   }
 
-  /** Fills a string of known length, and allocates each chunk when its first byte arrives. */
+  /** Fills a string of known length. A chunk that the pool lacks is allocated at its first byte. */
   public static final class Builder {
     private final ChunkedBytes string;
-    private final ChunkPool pool;
+    private int pooledBytes;
     private int filled;
 
     /** Copies bytes from somewhere into an array. */
@@ -322,7 +331,15 @@ public final class ChunkedBytes {
 
     public Builder(int length, ChunkPool pool) {
       string = new ChunkedBytes(new byte[chunkCount(length)][], length);
-      this.pool = pool;
+      while (length - pooledBytes >= CHUNK_BYTES && pool.poll() instanceof byte[] chunk) {
+        string.chunks[pooledBytes / CHUNK_BYTES] = chunk;
+        pooledBytes += CHUNK_BYTES;
+      }
+    }
+
+    /** The heap that it holds so far. */
+    public long heapBytes() {
+      return heapBytesOf(Math.max(filled, pooledBytes));
     }
 
     public int filledBytes() {
@@ -345,8 +362,8 @@ public final class ChunkedBytes {
       int end = Objects.checkFromIndexSize(filled, count, string.length) + count;
       while (filled < end) {
         int index = filled / CHUNK_BYTES;
-        if (filled % CHUNK_BYTES == 0) {
-          string.chunks[index] = pool.take(chunkLength(index, string.length));
+        if (filled % CHUNK_BYTES == 0 && filled >= pooledBytes) {
+          string.chunks[index] = new byte[chunkLength(index, string.length)];
         }
         int piece = pieceLength(filled, end);
         source.read(string.chunks[index], filled % CHUNK_BYTES, piece);

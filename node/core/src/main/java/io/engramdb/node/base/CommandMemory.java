@@ -18,6 +18,7 @@ public final class CommandMemory {
   private static final long ALLOWANCE_BYTES = 256 << 10;
 
   private final MemoryBudget budget;
+  private final ChunkPool chunkPool;
 
   /** Whether the running client command has changed data; null while none runs. */
   private @Nullable BooleanSupplier hasChanged;
@@ -38,6 +39,7 @@ public final class CommandMemory {
 
   public CommandMemory(MemoryBudget budget) {
     this.budget = budget;
+    chunkPool = new ChunkPool(budget);
     budget.track(Use.TEMPORARY, () -> reservedBytes);
   }
 
@@ -48,6 +50,11 @@ public final class CommandMemory {
 
   public MemoryBudget budget() {
     return budget;
+  }
+
+  /** The pool that yields to the requests for this memory. */
+  public ChunkPool chunkPool() {
+    return chunkPool;
   }
 
   /**
@@ -214,6 +221,7 @@ public final class CommandMemory {
       return false;
     }
     uncheckedBytes = 0;
+    chunkPool.trim(bytes);
     return true;
   }
 

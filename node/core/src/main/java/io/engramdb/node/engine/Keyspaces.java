@@ -292,9 +292,8 @@ public final class Keyspaces {
   }
 
   /** From now on, removed strings leave their chunks to new ones. */
-  public void reuseChunks(MemoryBudget budget) {
-    chunkPool = new ChunkPool(budget.heapBytes());
-    budget.track(MemoryBudget.Use.ARENA_SPARE, chunkPool::heapBytes);
+  public void reuseChunks(ChunkPool pool) {
+    chunkPool = pool;
   }
 
   public ChunkPool chunkPool() {

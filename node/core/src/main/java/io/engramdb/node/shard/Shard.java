@@ -132,7 +132,7 @@ public final class Shard {
     time = new ShardTime(this, clock);
     keyspaces = parts.keyspaces();
     memory = new CommandMemory(parts.budget());
-    keyspaces.reuseChunks(parts.budget());
+    keyspaces.reuseChunks(memory.chunkPool());
     DataGauge.register(parts.budget(), keyspaces, this::state);
     lease = new Lease(parts.leaseDurationMs());
     DirtyKeys dirty = new DirtyKeys(keyspaces.count());
@@ -652,6 +652,7 @@ public final class Shard {
       keyspaces.database(i).rehash(REHASHED_PER_TICK);
     }
     upkeep.tick();
+    memory.chunkPool().tick();
     deferrals.poll();
     reads.checkSoon();
     time.publish();

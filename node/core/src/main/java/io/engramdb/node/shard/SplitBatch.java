@@ -62,7 +62,7 @@ final class SplitBatch {
   }
 
   long heapBytes() {
-    return rest.bodyBytes() + chunkBytes;
+    return rest.bodyBytes() + chunkBytes + (chunks == null ? 0 : chunks.heapBytes());
   }
 
   /** Adds a part with its header; the caller gives it away. */
@@ -77,7 +77,6 @@ final class SplitBatch {
       int count = Math.min(missingBytes, record.length - at);
       if (chunks != null) {
         chunks.add(record, at, count);
-        chunkBytes += ChunkedBytes.heapBytesOf(count);
         remainder.leaveOut(at, count);
       } else if (word == 0 && name.length > 0) {
         System.arraycopy(record, at, name, name.length - missingBytes, count);
@@ -86,6 +85,7 @@ final class SplitBatch {
       missingBytes -= count;
       if (missingBytes == 0) {
         if (chunks != null) {
+          chunkBytes += chunks.heapBytes();
           chunked.put(rest.bodyBytes() + remainder.bodyBytes(), chunks.buildPinned());
           chunks = null;
         }

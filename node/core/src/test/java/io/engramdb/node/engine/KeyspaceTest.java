@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
@@ -340,7 +341,7 @@ class KeyspaceTest {
 
   @Test
   void aRemovedStringLeavesItsChunksToTheNextUnlessSomebodyMayHaveKeptIt() {
-    keyspaces.reuseChunks(new MemoryBudget(1 << 30));
+    keyspaces.reuseChunks(CommandMemory.detached().chunkPool());
     begin(NOW_MS, ExpiryMode.PRIMARY);
     Entry exposed = putLong("exposed", '1');
     StringValue kept = (StringValue) exposed.value();
@@ -348,7 +349,7 @@ class KeyspaceTest {
     Entry pinned = putLong("pinned", '1');
     var _ = pinned.stringObject().chunks().pin();
     db.remove(pinned);
-    assertEquals(0, keyspaces.chunkPool().heapBytes());
+    assertEquals(0, keyspaces.chunkPool().size());
     assertArrayEquals(bytes("1".repeat(LONG_BYTES)), kept.toArray());
 
     Entry removed = putLong("removed", '2');
