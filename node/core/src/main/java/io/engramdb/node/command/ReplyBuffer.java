@@ -24,7 +24,7 @@ public final class ReplyBuffer {
 
     /** Takes over one reference to the page, and releases it when the bytes have left. */
     default void writePage(Page page) {
-      write(page.bytes(), 0, page.bytes().length);
+      write(page.bytes(), 0, page.length());
       page.release();
     }
 
@@ -39,6 +39,9 @@ public final class ReplyBuffer {
 
   /** The most that may wait here, with room to spare for an error. */
   private static final int MAX_BYTES = Integer.MAX_VALUE - (16 << 20);
+
+  /** The copy of a shorter string usually dies young, and leaves the string free to change. */
+  private static final int MIN_PINNED_BYTES = 8 << 20;
 
   private static final CommandError OVER_LIMIT =
       CommandError.err("the reply would exceed client-output-buffer-limit");
@@ -190,7 +193,7 @@ public final class ReplyBuffer {
     sealTail();
     for (int done = 0; done < length; done += PAGE_BYTES) {
       int count = Math.min(PAGE_BYTES, length - done);
-      pages.addLast(store.of(bytes, from + done, count, inCommand));
+      pages.addLast(store.of(bytes, from + done, count, length >= MIN_PINNED_BYTES, inCommand));
       pagedBytes += count;
     }
   }
@@ -237,11 +240,11 @@ public final class ReplyBuffer {
     int pageStart = pagedBytes;
     while (pageStart > position) {
       later.addFirst(pages.removeLast());
-      pageStart -= later.getFirst().bytes().length;
+      pageStart -= later.getFirst().length();
     }
     Page old = later.removeFirst();
-    byte[] changed = Arrays.copyOf(old.bytes(), old.bytes().length + extra);
-    splice(changed, position - pageStart, old.bytes().length, oldLength, bytes, length);
+    byte[] changed = Arrays.copyOf(old.bytes(), old.length() + extra);
+    splice(changed, position - pageStart, old.length(), oldLength, bytes, length);
     old.release();
     pages.addLast(repage(changed, 0, changed.length));
     pages.addAll(later);
@@ -261,7 +264,7 @@ public final class ReplyBuffer {
     end = start + Math.max(0, position - pagedBytes);
     while (pagedBytes > position) {
       Page last = pages.removeLast();
-      pagedBytes -= last.bytes().length;
+      pagedBytes -= last.length();
       if (pagedBytes < position) {
         pages.addLast(repage(last.bytes(), 0, position - pagedBytes));
         pagedBytes = position;
@@ -280,8 +283,8 @@ public final class ReplyBuffer {
     int left = bytes;
     while (left > 0 && pagedBytes > 0) {
       Page first = firstPage(left);
-      left -= first.bytes().length;
-      pagedBytes -= first.bytes().length;
+      left -= first.length();
+      pagedBytes -= first.length();
       sink.writePage(first);
     }
     if (left > 0 && store != null && sink.isBacklogged()) {
@@ -302,10 +305,10 @@ public final class ReplyBuffer {
   /** Removes the first page, or as much of it as is wanted. */
   private Page firstPage(int maxBytes) {
     Page first = pages.removeFirst();
-    byte[] bytes = first.bytes();
-    if (bytes.length <= maxBytes) {
+    if (first.length() <= maxBytes) {
       return first;
     }
+    byte[] bytes = first.bytes();
     first.release();
     pages.addFirst(repage(bytes, maxBytes, bytes.length - maxBytes));
     return repage(bytes, 0, maxBytes);

@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import org.jspecify.annotations.Nullable;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget.Use;
@@ -13,6 +14,9 @@ import java.util.zip.CRC32C;
  * all readers of one value, and all receivers of one message, share one copy of it. Comparing the
  * content works for every data type and leaves the engine free to change values in place. Shard
  * thread only.
+ *
+ * <p>A page of a very long string pins its chunks instead of copying them. It is charged like a
+ * copy, because it may outlive the string.
  */
 public final class ReplyPages {
   /** The size of a full page; with its header, 32 of them fill a collector region. */
@@ -21,27 +25,57 @@ public final class ReplyPages {
   /** The page object, its table entry and its place in a queue. */
   private static final int OVERHEAD_BYTES = 96;
 
+  private static final byte[] NONE = {};
+
   /** A reference-counted piece of a reply. */
   public final class Page {
     private final byte[] bytes;
+    private final ChunkedBytes.@Nullable Pin pin;
+    private final int length;
     private final int checksum;
     private int references = 1;
 
     private Page(byte[] bytes, int checksum) {
       this.bytes = bytes;
       this.checksum = checksum;
+      pin = null;
+      length = bytes.length;
     }
 
-    /** The content, which must not be changed. */
+    /** A page of the last bytes of a pin. */
+    private Page(ChunkedBytes.Pin pin, int length, int checksum) {
+      this.pin = pin;
+      this.length = length;
+      this.checksum = checksum;
+      bytes = NONE;
+    }
+
+    public int length() {
+      return length;
+    }
+
+    /** The content, which must not be changed. It may be a copy. */
     public byte[] bytes() {
-      return bytes;
+      return pin == null ? bytes : pin.bytes().toArray(pin.bytes().length() - length, length);
+    }
+
+    /** Passes the content without a copy. */
+    public void forEach(ChunkedBytes.PieceVisitor visitor) {
+      if (pin == null) {
+        visitor.piece(bytes, 0, length);
+      } else {
+        pin.bytes().forEach(pin.bytes().length() - length, length, visitor);
+      }
     }
 
     /** Drops one reference. */
     public void release() {
       if (--references == 0) {
         byChecksum.remove(checksum, this);
-        usedBytes -= bytes.length + OVERHEAD_BYTES;
+        usedBytes -= length + OVERHEAD_BYTES;
+        if (pin != null) {
+          pin.close();
+        }
       }
     }
   }
@@ -77,7 +111,7 @@ public final class ReplyPages {
     int checksum = (int) crc.getValue();
     Page known = byChecksum.get(checksum);
     if (known != null
-        && Arrays.equals(known.bytes, 0, known.bytes.length, source, offset, offset + length)) {
+        && Arrays.equals(known.bytes(), 0, known.length, source, offset, offset + length)) {
       known.references++;
       return known;
     }
@@ -88,19 +122,19 @@ public final class ReplyPages {
   }
 
   /** As {@link #of(byte[], int, int, boolean)}, for a part of a long string. */
-  Page of(ChunkedBytes source, int from, int length, boolean refusable) {
+  Page of(ChunkedBytes source, int from, int length, boolean pins, boolean refusable) {
     crc.reset();
     source.forEach(from, length, crc::update);
     int checksum = (int) crc.getValue();
     Page known = byChecksum.get(checksum);
     if (known != null
-        && known.bytes.length == length
-        && source.matches(from, known.bytes, 0, length)) {
+        && known.length == length
+        && source.matches(from, known.bytes(), 0, length)) {
       known.references++;
       return known;
     }
     reserve(length, refusable);
-    Page page = new Page(source.toArray(from, length), checksum);
+    Page page = pins ? new Page(source.pin(from, length), length, checksum) : new Page(source.toArray(from, length), checksum);
     byChecksum.put(checksum, page);
     return page;
   }

@@ -47,8 +47,8 @@ final class ReplyOutput {
   }
 
   void writePage(ReplyPages.Page page) {
-    acceptedBytes += page.bytes().length;
-    waitingBytes += page.bytes().length;
+    acceptedBytes += page.length();
+    waitingBytes += page.length();
     passGathered();
     waiting.add(page);
   }
@@ -77,9 +77,9 @@ final class ReplyOutput {
 
   private void passPage() {
     ReplyPages.Page page = waiting.removeFirst();
-    ByteBuf slice = socket.channel().alloc().directBuffer(page.bytes().length);
-    slice.writeBytes(page.bytes());
-    waitingBytes -= page.bytes().length;
+    ByteBuf slice = socket.channel().alloc().directBuffer(page.length());
+    page.forEach(slice::writeBytes);
+    waitingBytes -= page.length();
     page.release();
     socket.write(slice);
   }

@@ -101,7 +101,7 @@ final class LocalLink implements Link, Connection {
     deliveredBytes = 0;
     while (!output.isEmpty() && !paused && deliveredBytes < ReplyPages.PAGE_BYTES) {
       Page page = output.removeFirst();
-      outputBytes -= page.bytes().length;
+      outputBytes -= page.length();
       deliver(page);
     }
     if (closeWhenDelivered && output.isEmpty()) {
@@ -135,14 +135,14 @@ final class LocalLink implements Link, Connection {
     } else if (isBacklogged()) {
       hasOutput = true;
       output.add(page);
-      outputBytes += page.bytes().length;
+      outputBytes += page.length();
     } else {
       deliver(page);
     }
   }
 
   private void deliver(Page page) {
-    write(page.bytes(), 0, page.bytes().length);
+    write(page.bytes(), 0, page.length());
     page.release();
   }
 

@@ -154,6 +154,27 @@ class LongRequestTest {
   }
 
   @Test
+  void aVeryLongReplyIsNoCopyAndOutlivesItsValue() throws Exception {
+    RespSocket reader = client();
+    RespSocket writer = client();
+    String value = value(9_000_000);
+    writer.send(request("SET", "k", value));
+    assertEquals("+OK|", writer.reply());
+
+    long before = local.onLoop(LongRequestTest::allocatedBytes);
+    reader.send(request("GET", "k"));
+    Eventually.holds(
+        "a waiting reply", () -> local.onLoop(() -> budget.usedBytes(MemoryBudget.Use.REPLIES)) > 1_000_000);
+    assertTrue(local.onLoop(LongRequestTest::allocatedBytes) - before < value.length() / 2);
+    assertEquals(":9000000|", writer.ask("SETRANGE k 8999000 changed"));
+    assertEquals(":1|", writer.ask("DEL k"));
+    writer.send(request("SET", "next", value(4_000_000)));
+    assertEquals("+OK|", writer.reply());
+
+    assertTrue(reader.reply().equals("$9000000|" + value + "|"), "-Dseed=" + seed);
+  }
+
+  @Test
   void aStalledSenderLosesItsChunksAndStaysInSync() throws Exception {
     String request = request("SET", "k", value(10_500_000));
     RespSocket stalled = client();
