@@ -22,8 +22,11 @@ final class ColdPartition {
     number = store.newPartition();
   }
 
-  synchronized ColdStore.Key nextKey() {
-    return new ColdStore.Key(number, ++lastId);
+  /** The first of that many unused keys. */
+  synchronized ColdStore.Key nextKeys(int count) {
+    ColdStore.Key first = new ColdStore.Key(number, lastId + 1);
+    lastId += count;
+    return first;
   }
 
   synchronized void retain() {
@@ -46,7 +49,7 @@ final class ColdPartition {
     ColdStore.Key key = record.key();
     Integer extra = extraReferences.remove(key);
     if (extra == null) {
-      store.delete(key, record.recordBytes());
+      ColdSegments.of(record).forEach(each -> store.delete(each.key(), each.recordBytes()));
     } else if (extra > 1) {
       extraReferences.put(key, extra - 1);
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import java.util.List;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueCodec;
@@ -42,6 +43,19 @@ public record ColdRecord(
     try {
       return moduleType == null ? ValueCodec.decode(record) : ValueCodec.decode(record, moduleType);
     } catch (IOException | RuntimeException malformed) {
+      throw new ColdReadException(this + " is malformed", malformed);
+    }
+  }
+
+  /** As {@link #decode(byte[])}, for a string in {@link ColdSegments}. */
+  Value decode(List<byte[]> segments) {
+    long length = segments.stream().mapToLong(segment -> segment.length).sum();
+    if (length != recordBytes) {
+      throw new ColdReadException(this + " has " + length + " bytes", null);
+    }
+    try {
+      return ValueCodec.decode(segments);
+    } catch (RuntimeException malformed) {
       throw new ColdReadException(this + " is malformed", malformed);
     }
   }

@@ -10,7 +10,11 @@ import java.util.List;
 public interface ColdStore {
 
   /** Names a record. Ids increase within a partition. */
-  record Key(long partition, long id) {}
+  record Key(long partition, long id) {
+    public Key plus(int ids) {
+      return new Key(partition, id + ids);
+    }
+  }
 
   /** Whether the store accepts writes. */
   enum Space {
@@ -52,7 +56,12 @@ public interface ColdStore {
    *
    * @return false if nothing was stored
    */
-  boolean write(Key key, byte[] record);
+  default boolean write(Key key, byte[] record) {
+    return write(key, List.of(record));
+  }
+
+  /** As {@link #write(Key, byte[])}, for all or none of several records with consecutive ids. */
+  boolean write(Key first, List<byte[]> records);
 
   /**
    * Reads records that must exist, in the order of their keys.

@@ -202,15 +202,16 @@ final class ColdTable {
   }
 
   private @Nullable ColdRecord write(Entry entry) {
-    byte[] encoded = entry.encode();
-    ColdStore.Key key = partition.nextKey();
-    if (!partition.store.write(key, encoded)) {
+    List<byte[]> segments = ColdSegments.encode(entry);
+    ColdStore.Key key = partition.nextKeys(segments.size());
+    if (!partition.store.write(key, segments)) {
       return null;
     }
+    int length = (segments.size() - 1) * ColdSegments.SEGMENT_BYTES + segments.getLast().length;
     tier.writes++;
-    storedBytes += encoded.length;
+    storedBytes += length;
     return new ColdRecord(
-        key, entry.type(), entry.moduleType(), encoded.length, (int) entry.valueBytes());
+        key, entry.type(), entry.moduleType(), length, (int) entry.valueBytes());
   }
 
   // --- from flash

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import java.util.function.ObjIntConsumer;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdStore.Space;
 import io.engramdb.node.engine.dict.ByteHash;
@@ -211,10 +212,10 @@ public final class ColdTier {
     }
   }
 
-  /** See {@link ColdStore#readAsync}. */
-  public void readAsync(List<ColdRecord> records, ColdStore.Sink sink, Runnable whenDone) {
+  /** As {@link ColdStore#readAsync}. The sink receives each value with its index. */
+  public void readAsync(List<ColdRecord> records, ObjIntConsumer<Value> sink, Runnable whenDone) {
     asyncReads += records.size();
-    store.readAsync(records, sink, whenDone);
+    ColdSegments.readAsync(store, records, sink, whenDone);
   }
 
   Value read(ColdRecord record) {
@@ -223,7 +224,7 @@ public final class ColdTier {
       return prefetched;
     }
     blockingReads++;
-    return record.decode(store.read(List.of(record.key())).getFirst());
+    return ColdSegments.read(store, List.of(record)).getFirst();
   }
 
   /** As {@link #read}, but within the running command's memory. */

@@ -24,15 +24,8 @@ public final class PinnedValue implements AutoCloseable {
    * @throws ColdReadException if one cannot be read
    */
   public static List<Value> read(List<PinnedValue> pins) {
-    List<Value> values = new ArrayList<>(pins.size());
-    if (!pins.isEmpty()) {
-      ColdStore store = pins.getFirst().partition.store;
-      List<byte[]> records = store.read(pins.stream().map(pin -> pin.record.key()).toList());
-      for (int i = 0; i < pins.size(); i++) {
-        values.add(pins.get(i).record.decode(records.get(i)));
-      }
-    }
-    return values;
+    List<ColdRecord> records = pins.stream().map(pin -> pin.record).toList();
+    return pins.isEmpty() ? List.of() : ColdSegments.read(pins.getFirst().partition.store, records);
   }
 
   public int recordBytes() {

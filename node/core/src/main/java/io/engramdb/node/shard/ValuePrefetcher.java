@@ -197,14 +197,9 @@ final class ValuePrefetcher {
       unsentBytes = 0;
       tier.readAsync(
           batch.stream().map(read -> read.record).toList(),
-          (index, array, length) -> decode(batch.get(index), array, length),
+          (value, index) -> batch.get(index).value = value,
           () -> scheduler.execute(() -> completed(batch)));
     }
-  }
-
-  /** Runs on a reading thread. */
-  private static void decode(Read read, byte[] array, int length) {
-    read.value = read.record.decode(array, length);
   }
 
   private void completed(List<Read> batch) {

@@ -59,9 +59,9 @@ public final class MemoryColdStore implements ColdStore {
   }
 
   @Override
-  public synchronized boolean write(Key key, byte[] record) {
-    if (space == Space.AVAILABLE) {
-      assertNull(records.put(key, record));
+  public synchronized boolean write(Key first, List<byte[]> batch) {
+    for (int i = 0; i < batch.size() && space == Space.AVAILABLE; i++) {
+      assertNull(records.put(first.plus(i), batch.get(i)));
     }
     return space == Space.AVAILABLE;
   }

@@ -133,11 +133,13 @@ public final class RocksColdStore implements ColdStore, AutoCloseable {
   }
 
   @Override
-  public boolean write(Key key, byte[] record) {
+  public boolean write(Key first, List<byte[]> batch) {
     if (space() != Space.AVAILABLE) {
       return false;
     }
-    queue.put(key, record);
+    for (int i = 0; i < batch.size(); i++) {
+      queue.put(first.plus(i), batch.get(i));
+    }
     return true;
   }
 

@@ -161,6 +161,14 @@ public final class StringValue extends Value implements Lendable {
         : Arrays.copyOfRange(array(), from, from + count);
   }
 
+  void copyTo(int from, byte[] target, int offset, int count) {
+    if (content instanceof ChunkedBytes chunks) {
+      chunks.copyTo(from, target, offset, count);
+    } else {
+      System.arraycopy(array(), from, target, offset, count);
+    }
+  }
+
   /** Whether it consists of exactly these bytes. */
   public boolean matches(byte[] other, int offset, int length) {
     return content instanceof ChunkedBytes chunks
@@ -384,12 +392,22 @@ public final class StringValue extends Value implements Lendable {
 
   @Override
   void writeTo(ValueOutput out) {
-    out.number(Integer.reverse(lengthAndForm & ~LENGTH_MASK));
+    writeForm(out);
     if (content instanceof ChunkedBytes chunks) {
       out.bytes(chunks);
     } else {
       out.bytes(array(), 0, length());
     }
+  }
+
+  /** Writes what precedes the bytes in {@link #writeTo}. */
+  void writeHeaderTo(ValueOutput out) {
+    writeForm(out);
+    out.number(length());
+  }
+
+  private void writeForm(ValueOutput out) {
+    out.number(Integer.reverse(lengthAndForm & ~LENGTH_MASK));
   }
 
   static StringValue readFrom(ValueInput in) {

@@ -1,5 +1,9 @@
 package io.engramdb.node.engine.value;
 
+import java.io.SequenceInputStream;
+import java.io.ByteArrayInputStream;
+import java.util.Collections;
+import java.util.ArrayList;
 import java.io.IOException;
 import java.util.List;
 
@@ -16,12 +20,31 @@ public final class ValueCodec {
   /** Holds the header of a string, whose record then grows once, to its exact length. */
   private static final int INITIAL_BYTES = 16;
 
+  private static final int STREAM_BUFFER_BYTES = 8 << 10;
+
   private ValueCodec() {}
 
   public static byte[] encode(Value value) {
     ValueOutput out = new ValueOutput(INITIAL_BYTES);
     write(value, out);
     return out.toArray();
+  }
+
+  /** The record of a string, cut into arrays of that size and a rest. */
+  public static List<byte[]> encode(StringValue string, int segmentBytes) {
+    ValueOutput header = new ValueOutput(INITIAL_BYTES);
+    header.number(tagOf(string.type()));
+    string.writeHeaderTo(header);
+    byte[] head = header.toArray();
+    List<byte[]> segments = new ArrayList<>();
+    for (int at = -head.length; at < string.length(); at += segmentBytes) {
+      byte[] segment = new byte[Math.min(segmentBytes, string.length() - at)];
+      int headBytes = Math.max(0, -at);
+      System.arraycopy(head, 0, segment, 0, headBytes);
+      string.copyTo(at + headBytes, segment, headBytes, segment.length - headBytes);
+      segments.add(segment);
+    }
+    return segments;
   }
 
   static void write(Value value, ValueOutput out) {
@@ -37,6 +60,14 @@ public final class ValueCodec {
   /** As {@link #decode(byte[])}, for a record that begins at that offset. */
   public static Value decode(byte[] array, int offset) {
     ValueInput in = new ValueInput(array, offset);
+    return read(typeOf(in.count()), in);
+  }
+
+  /** As {@link #decode(byte[])}, for a record in segments. */
+  public static Value decode(List<byte[]> segments) {
+    List<ByteArrayInputStream> streams = segments.stream().map(ByteArrayInputStream::new).toList();
+    ValueInput in =
+        new ValueInput(STREAM_BUFFER_BYTES, new SequenceInputStream(Collections.enumeration(streams)));
     return read(typeOf(in.count()), in);
   }
 
