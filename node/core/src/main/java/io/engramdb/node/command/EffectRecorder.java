@@ -1,5 +1,7 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.ChunkedBytes;
+
 /**
  * Takes what must be replicated: canonical commands with absolute times and explicit members. What
  * one command, transaction or script records is applied whole or not at all.
@@ -20,12 +22,20 @@ public interface EffectRecorder {
     argument(bytes, 0, bytes.length);
   }
 
+  /** A long string. The caller keeps its pin. */
+  void argument(ChunkedBytes.Pin string);
+
   /** A number in decimal. */
   void argument(long value);
 
   /** One word of a request. */
   default void argument(Args args, int word) {
-    argument(args.array(), args.offset(word), args.length(word));
+    if (args.chunks(word) instanceof ChunkedWord chunks) {
+      chunks.transferToEffect();
+      argument(chunks.pin());
+    } else {
+      argument(args.array(), args.offset(word), args.length(word));
+    }
   }
 
   /** One whole effect. */
@@ -52,6 +62,9 @@ public interface EffectRecorder {
 
         @Override
         public void argument(byte[] buffer, int offset, int length) {}
+
+        @Override
+        public void argument(ChunkedBytes.Pin string) {}
 
         @Override
         public void argument(long value) {}

@@ -24,6 +24,9 @@ import static io.engramdb.node.command.Traits.CHANGES;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
 
+import io.engramdb.node.command.StringValues;
+import io.engramdb.node.command.ChunkedWord;
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ColdReads;
@@ -122,6 +125,7 @@ final class StringCommands implements CommandFamily {
             STORES,
             events(Shape.SET, STRING, "set"),
             KeyUse.SET,
+            StringValues.at(2),
             new ColdReads(SetOptions::readsOldValue),
             Replaces.WITH_SET_OPTIONS,
             reported(Update.SETS_VALUE));
@@ -129,30 +133,30 @@ final class StringCommands implements CommandFamily {
     table
         .write("setnx", "1.0.0", 3, key(OW, INSERT), VERBATIM, StringCommands::setNx)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "set"), Replaces.IF_ABSENT);
+        .add(STORES, events(STRING, "set"), Replaces.IF_ABSENT, StringValues.at(2));
     table
         .write("setex", "2.0.0", 4, over, EFFECTS, StringCommands::setEx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.SET, STRING, "set"));
+        .add(STORES, events(Shape.SET, STRING, "set"), StringValues.at(3));
     table
         .write("psetex", "2.6.0", 4, over, EFFECTS, StringCommands::pSetEx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.SET, STRING, "set"));
+        .add(STORES, events(Shape.SET, STRING, "set"), StringValues.at(3));
     List<KeySpec> pairs = List.of(KeySpec.keys(1, -1, 2).with(OW, UPDATE));
     List<KeySpec> newPairs = List.of(KeySpec.keys(1, -1, 2).with(OW, INSERT));
     table
         .write("mset", "1.0.1", -3, pairs, VERBATIM, StringCommands::mSet)
         .flags(DENYOOM)
-        .add(STORES, Routing.bySlot(FIRST), events(Shape.PAIRS, STRING, "set"));
+        .add(STORES, Routing.bySlot(FIRST), events(Shape.PAIRS, STRING, "set"), new StringValues(2, 2));
     table
         .write("msetnx", "1.0.1", -3, newPairs, VERBATIM, StringCommands::mSetNx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.PAIRS, STRING, "set"), Replaces.IF_ABSENT);
+        .add(STORES, events(Shape.PAIRS, STRING, "set"), Replaces.IF_ABSENT, new StringValues(2, 2));
     List<KeySpec> countedPairs = List.of(KeySpec.countedPairsAt(1).with(OW, UPDATE));
     table
         .write("msetex", "8.4.0", -4, countedPairs, EFFECTS, StringCommands::mSetEx)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"), Replaces.PAIRS_WITH_SET_OPTIONS);
+        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"), Replaces.PAIRS_WITH_SET_OPTIONS, new StringValues(3, 2));
     registerUpdates(table);
     registerCounters(table);
   }
@@ -162,7 +166,7 @@ final class StringCommands implements CommandFamily {
     table
         .write("getset", "1.0.0", 3, exchange, VERBATIM, StringCommands::getSet)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(Shape.SET, STRING, "set"), Replaces.IF_STRING);
+        .add(STORES, events(Shape.SET, STRING, "set"), Replaces.IF_STRING, StringValues.at(2));
     table
         .write("getex", "6.2.0", -2, exchange, EFFECTS, StringCommands::getEx)
         .flags(FAST)
@@ -192,11 +196,11 @@ final class StringCommands implements CommandFamily {
     table
         .write("append", "2.0.0", 3, key(RW, INSERT), VERBATIM, this::append)
         .flags(DENYOOM, FAST)
-        .add(STORES, events(STRING, "append"), sent(Update.MERGES));
+        .add(STORES, events(STRING, "append"), sent(Update.MERGES), StringValues.at(2));
     table
         .write("setrange", "2.2.0", 4, key(RW, UPDATE), VERBATIM, this::setRange)
         .flags(DENYOOM)
-        .add(STORES, events(STRING, "setrange"), sent(Update.SETS_BYTES));
+        .add(STORES, events(STRING, "setrange"), sent(Update.SETS_BYTES), StringValues.at(3));
   }
 
   private static void registerCounters(CommandTable.Builder table) {
@@ -234,24 +238,35 @@ final class StringCommands implements CommandFamily {
 
   /** {@code GET key} / bulk, null if absent / no effects / O(1). */
   private static void get(ExecutionContext cx, Args args, ReplyWriter reply) {
-    replyWithString(Typed.readOne(cx, args), reply);
+    replyWithString(cx, Typed.readOne(cx, args), reply);
   }
 
-  private static void replyWithString(@Nullable Entry entry, ReplyWriter reply) {
+  private static void replyWithString(
+      ExecutionContext cx, @Nullable Entry entry, ReplyWriter reply) {
     if (entry != null && entry.isShortString()) {
       reply.bulk(entry.stringArray(), entry.stringOffset(), entry.stringLength());
     } else if (entry != null && entry.isCold() && entry.type() == ValueType.STRING) {
-      replyWith((StringValue) entry.valueToRead(), reply);
+      replyWith(cx, (StringValue) entry.valueToRead(), reply);
     } else {
-      replyWith(Typed.string(entry), reply);
+      replyWith(cx, Typed.string(entry), reply);
     }
   }
 
-  private static void replyWith(@Nullable StringValue string, ReplyWriter reply) {
+  private static void replyWith(
+      ExecutionContext cx, @Nullable StringValue string, ReplyWriter reply) {
     if (string == null) {
       reply.nil();
     } else {
-      reply.bulk(string.array(), 0, string.length());
+      replyWithRange(cx, string, 0, string.length(), reply);
+    }
+  }
+
+  private static void replyWithRange(
+      ExecutionContext cx, StringValue string, int from, int length, ReplyWriter reply) {
+    if (string.chunks() instanceof ChunkedBytes chunks) {
+      reply.bulk(chunks, from, length, cx.memory()::require);
+    } else {
+      reply.bulk(string.array(), from, length);
     }
   }
 
@@ -261,14 +276,13 @@ final class StringCommands implements CommandFamily {
     for (int i = 1; i < args.count(); i++) {
       Entry entry = Typed.read(cx, args, i);
       boolean isString = entry != null && entry.type() == ValueType.STRING;
-      replyWithString(isString ? entry : null, reply);
+      replyWithString(cx, isString ? entry : null, reply);
     }
   }
 
   /** {@code STRLEN key} / integer, 0 if absent / no effects / O(1). */
   private static void strLen(ExecutionContext cx, Args args, ReplyWriter reply) {
-    ByteRange string = Typed.stringBytes(Typed.read(cx, args, 1));
-    reply.integer(string == null ? 0 : string.length());
+    reply.integer(Typed.stringLength(Typed.read(cx, args, 1)));
   }
 
   /** {@code DIGEST key} / 16 hexadecimal digits, null if absent / no effects / O(bytes). */
@@ -288,18 +302,21 @@ final class StringCommands implements CommandFamily {
   private static void getRange(ExecutionContext cx, Args args, ReplyWriter reply) {
     long start = args.longAt(2);
     long end = args.longAt(3);
-    ByteRange string = Typed.stringBytes(Typed.read(cx, args, 1));
-    if (string == null || (start < 0 && end < 0 && start > end)) {
+    Entry entry = Typed.read(cx, args, 1);
+    int length = Typed.stringLength(entry);
+    if (entry == null || (start < 0 && end < 0 && start > end)) {
       reply.bulk(args.array(), 0, 0);
       return;
     }
-    int length = string.length();
     long first = Math.max(0, start < 0 ? length + start : start);
     long last = Math.min(length - 1, Math.max(0, end < 0 ? length + end : end));
     if (first > last || length == 0) {
       reply.bulk(args.array(), 0, 0);
+    } else if (entry.stringObject() instanceof StringValue string) {
+      replyWithRange(cx, string, (int) first, (int) (last - first + 1), reply);
     } else {
-      reply.bulk(string.array(), string.offset() + (int) first, (int) (last - first + 1));
+      ByteRange rest = Typed.stringPiece(entry, (int) first);
+      reply.bulk(rest.array(), rest.offset(), (int) (last - first + 1));
     }
   }
 
@@ -308,19 +325,34 @@ final class StringCommands implements CommandFamily {
   /** Sets the value of a key, present or not; the expiry stays as it is. */
   private static Entry store(
       ExecutionContext cx, @Nullable Entry entry, Args args, int keyWord, int valueWord) {
-    byte[] array = args.array();
-    int offset = args.offset(valueWord);
-    int length = args.length(valueWord);
     if (entry == null) {
-      StringValue value = new StringValue(array, offset, length);
-      return cx.db().add(array, args.offset(keyWord), args.length(keyWord), value);
+      StringValue value = valueOf(cx, args, valueWord);
+      return cx.db().add(args.array(), args.offset(keyWord), args.length(keyWord), value);
     }
-    if (entry.type() == ValueType.STRING) {
-      cx.db().assign(entry, array, offset, length);
+    if (entry.type() == ValueType.STRING && args.chunks(valueWord) == null) {
+      cx.db().assign(entry, args.array(), args.offset(valueWord), args.length(valueWord));
     } else {
-      cx.db().replace(entry, new StringValue(array, offset, length));
+      cx.db().replace(entry, valueOf(cx, args, valueWord));
     }
     return entry;
+  }
+
+  private static StringValue valueOf(ExecutionContext cx, Args args, int word) {
+    return args.chunks(word) instanceof ChunkedWord chunks
+        ? StringValue.owning(chunks.pin().adopt())
+        : new StringValue(
+            args.array(), args.offset(word), args.length(word), cx.keyspaces().chunkPool());
+  }
+
+  private static void write(StringValue string, int at, Args args, int word) {
+    string.growTo(at + args.length(word));
+    int[] next = {at};
+    args.forEachPiece(
+        word,
+        (array, offset, length) -> {
+          string.writeAt(next[0], array, offset, length);
+          next[0] += length;
+        });
   }
 
   /**
@@ -339,7 +371,7 @@ final class StringCommands implements CommandFamily {
     SetOptions options = SetOptions.ofSet(cx, args);
     Entry entry = options.get ? Typed.read(cx, args, 1) : Typed.find(cx, args, 1);
     if (options.get) {
-      replyWith(Typed.string(entry), reply);
+      replyWith(cx, Typed.string(entry), reply);
     }
     if (!options.allows(args, entry)) {
       if (!options.get) {
@@ -483,14 +515,14 @@ final class StringCommands implements CommandFamily {
   /** {@code GETSET key value} / old value or null / effects: verbatim / O(1). */
   private static void getSet(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = Typed.read(cx, args, 1);
-    replyWith(Typed.string(entry), reply);
+    replyWith(cx, Typed.string(entry), reply);
     cx.db().clearExpiry(store(cx, entry, args, 1, 2));
   }
 
   /** {@code GETDEL key} / the value or null / effects: DEL if present / O(1). */
   private static void getDel(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = Typed.read(cx, args, 1);
-    replyWith(Typed.string(entry), reply);
+    replyWith(cx, Typed.string(entry), reply);
     if (entry != null) {
       EffectWords.delete(cx, args, 1);
       cx.db().remove(entry);
@@ -552,7 +584,7 @@ final class StringCommands implements CommandFamily {
       return;
     }
     options.resolveTime(cx, args, "getex");
-    replyWith(string, reply);
+    replyWith(cx, string, reply);
     if (options.expireAtMs != SetOptions.NO_TIME) {
       if (options.absoluteTime && options.expireAtMs <= cx.nowMs() && !cx.keepsExpired()) {
         EffectWords.delete(cx, args, 1);
@@ -581,9 +613,9 @@ final class StringCommands implements CommandFamily {
       return;
     }
     checkLength(cx, (long) string.length() + added);
-    Allocations.string(cx, entry, string, (long) string.length() + added);
+    Allocations.stringRange(cx, entry, string, string.length(), (long) string.length() + added);
     cx.db().edit(entry, string);
-    string.append(args.array(), args.offset(2), added);
+    write(string, string.length(), args, 2);
     reply.integer(string.length());
   }
 
@@ -604,14 +636,14 @@ final class StringCommands implements CommandFamily {
       return;
     }
     checkLength(cx, offset > Long.MAX_VALUE - written ? Long.MAX_VALUE : offset + written);
-    Allocations.string(cx, entry, string, offset + written);
+    Allocations.stringRange(cx, entry, string, offset, offset + written);
     if (entry == null || string == null) {
       string = StringValue.zeros((int) offset + written);
       entry = cx.db().add(args.array(), args.offset(1), args.length(1), string);
     } else {
       cx.db().edit(entry, string);
     }
-    string.writeAt((int) offset, args.array(), args.offset(3), written);
+    write(string, (int) offset, args, 3);
     reply.integer(string.length());
   }
 
@@ -676,7 +708,10 @@ final class StringCommands implements CommandFamily {
       return number(entry.stringArray(), entry.stringOffset(), entry.stringLength());
     }
     StringValue string = Objects.requireNonNull(Typed.string(entry));
-    return number(string.array(), 0, string.length());
+    if (!string.isLong()) {
+      throw CommandError.NOT_AN_INTEGER;
+    }
+    return string.longValue();
   }
 
   private static long number(byte[] array, int offset, int length) {
@@ -695,7 +730,7 @@ final class StringCommands implements CommandFamily {
     BigDecimal old = BigDecimal.ZERO;
     boolean infinite = false;
     if (string != null) {
-      var parsed = ExtendedFloat.parse(string.array(), 0, string.length());
+      var parsed = ExtendedFloat.parse(string);
       infinite = parsed.kind() == ExtendedFloat.Kind.INFINITE;
       old = finite(parsed);
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.engine.value.Element;
 import io.engramdb.node.engine.value.ElementImage;
 import io.engramdb.node.engine.value.ElementImages;
@@ -21,15 +22,17 @@ import java.io.IOException;
  * commands go on changing the key.
  *
  * <p>A large hash, set or sorted set has an {@link ElementImage}, which copies only the elements
- * that change. Lists and streams share their blocks with an image until one of them changes. Of a
- * string there is only the array: {@link io.engramdb.node.engine.Keyspaces#keepString} keeps it as
- * it is. A module value has a {@link ModuleImage}.
+ * that change. Lists and streams share their blocks with an image until one of them changes. A long
+ * string has a {@link StringImage}. A module value has a {@link ModuleImage}.
  */
 @FunctionalInterface
 public interface KeyImage {
 
   /** Says the key; once, on any thread. */
   void say(RdbVisitor to) throws IOException;
+
+  /** The image will not be written. */
+  default void discard() {}
 
   /**
    * The key as it is now.
@@ -42,14 +45,11 @@ public interface KeyImage {
         ElementImage image = images.take(value);
         yield image == null ? ofCopy(key, value) : ofElements(key, value, image);
       }
-      case StringValue string -> ofString(key, string.array(), string.length());
+      case StringValue string when string.chunks() instanceof ChunkedBytes chunks ->
+          new StringImage(key, chunks.pin());
       case ModuleValue module -> new ModuleImage(key, module);
-      case ListValue _, StreamValue _ -> ofCopy(key, value);
+      case StringValue _, ListValue _, StreamValue _ -> ofCopy(key, value);
     };
-  }
-
-  private static KeyImage ofString(RdbKey key, byte[] array, int length) {
-    return to -> to.string(key, ValueToRdb.bytes(array, 0, length));
   }
 
   private static KeyImage ofCopy(RdbKey key, Value value) {
