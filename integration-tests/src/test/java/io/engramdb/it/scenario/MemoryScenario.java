@@ -80,10 +80,13 @@ class MemoryScenario {
   @Test
   void megabyteValuesFillMemoryAndAreThenRefused() throws IOException {
     String value = value(MB);
-    // Each takes a collector region of 2 MB, and half of the heap holds data.
-    for (int i = 0; i < 64; i++) {
-      client.call("SET", "doc:" + i, value).orFail();
+    long limitMb = NodeInfo.of(client).number("mem_budget_data_limit") / MB;
+    int stored = 0;
+    while (stored <= limitMb && client.call("SET", "doc:" + stored, value).text().equals("OK")) {
+      stored++;
     }
+    // Each takes hardly more than its size.
+    assertTrue(stored >= limitMb * 0.98 && stored <= limitMb, stored + " of " + limitMb);
     assertTrue(client.call("SET", "more", value).text().startsWith("OOM"));
     assertTrue(value.equals(client.call("GET", "doc:0").text()));
     assertEquals(1, client.call("DEL", "doc:0").number());

@@ -202,18 +202,28 @@ public final class ChunkedBytes {
     length = Math.max(length, newLength);
   }
 
-  /** Drops the bytes from this position on. */
-  public void truncate(int newLength) {
-    int count = chunkCount(newLength);
-    int dropped = Math.min(length, count * CHUNK_BYTES) - newLength;
-    if (dropped > 0) {
-      int from = newLength % CHUNK_BYTES;
-      Arrays.fill(writable(count - 1), from, from + dropped, (byte) 0);
+  /** Returns an action that undoes all later growth, and restores the present capacity. */
+  public Runnable captureSize() {
+    int oldLength = length;
+    int oldCapacity = capacity();
+    int oldTableLength = chunks.length;
+    return () -> shrinkTo(oldLength, oldCapacity, oldTableLength);
+  }
+
+  private void shrinkTo(int oldLength, int oldCapacity, int oldTableLength) {
+    int last = chunkCount(oldLength) - 1;
+    Arrays.fill(chunks, last + 1, chunkCount(length), null);
+    if (chunks.length != oldTableLength) {
+      chunks = Arrays.copyOf(chunks, oldTableLength);
     }
-    if (count < chunkCount(length)) {
-      chunks = Arrays.copyOf(chunks, count);
+    if (chunks[last].length != chunkLength(last, oldCapacity)) {
+      setOwn(last, Arrays.copyOf(chunks[last], chunkLength(last, oldCapacity)));
     }
-    length = newLength;
+    int end = chunkLength(last, Math.min(length, oldCapacity));
+    if (end > chunkLength(last, oldLength)) {
+      Arrays.fill(writable(last), chunkLength(last, oldLength), end, (byte) 0);
+    }
+    length = oldLength;
   }
 
   /** Gives the chunks that no pin needs to a pool. Any later access to the content throws. */

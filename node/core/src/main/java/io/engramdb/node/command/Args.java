@@ -1,13 +1,13 @@
 package io.engramdb.node.command;
 
-import java.util.function.ToLongFunction;
-import io.engramdb.node.base.HeapCost;
-import java.util.List;
-import java.util.ArrayList;
-import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ChunkedBytes;
+import io.engramdb.node.base.HeapCost;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**

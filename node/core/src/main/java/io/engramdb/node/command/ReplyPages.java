@@ -1,6 +1,5 @@
 package io.engramdb.node.command;
 
-import org.jspecify.annotations.Nullable;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget.Use;
@@ -8,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable pages that large replies consist of. Pages with equal content are stored once, so
@@ -127,14 +127,15 @@ public final class ReplyPages {
     source.forEach(from, length, crc::update);
     int checksum = (int) crc.getValue();
     Page known = byChecksum.get(checksum);
-    if (known != null
-        && known.length == length
-        && source.matches(from, known.bytes(), 0, length)) {
+    if (known != null && known.length == length && source.matches(from, known.bytes(), 0, length)) {
       known.references++;
       return known;
     }
     reserve(length, refusable);
-    Page page = pins ? new Page(source.pin(from, length), length, checksum) : new Page(source.toArray(from, length), checksum);
+    Page page =
+        pins
+            ? new Page(source.pin(from, length), length, checksum)
+            : new Page(source.toArray(from, length), checksum);
     byChecksum.put(checksum, page);
     return page;
   }

@@ -1,9 +1,7 @@
 package io.engramdb.node.command;
 
 import io.engramdb.node.base.ChunkedBytes;
-import io.engramdb.node.base.HeapCost;
 import java.util.Arrays;
-import java.util.function.LongConsumer;
 
 /**
  * What a handler can say. Each call writes one element; containers announce how many elements
@@ -46,15 +44,8 @@ public interface ReplyWriter {
     bulk(bytes, 0, bytes.length);
   }
 
-  /**
-   * A part of a long string.
-   *
-   * @param require receives the heap of a copy in one array, if the writer needs one, and may throw
-   */
-  default void bulk(ChunkedBytes bytes, int from, int length, LongConsumer require) {
-    require.accept(HeapCost.ofArray(length));
-    bulk(bytes.toArray(from, length));
-  }
+  /** A part of a long string. */
+  void bulk(ChunkedBytes bytes, int from, int length);
 
   /** A bulk string of UTF-8 text; not for the hot path. */
   void bulk(String text);

@@ -80,9 +80,7 @@ public final class TransactionState {
 
   /** The heap that a request takes in the queue. */
   public static long heapBytesOf(Args args) {
-    return QUEUED_BYTES
-        + args.heapBytes()
-        + HeapCost.ofArray(2L * Integer.BYTES * args.count());
+    return QUEUED_BYTES + args.heapBytes() + HeapCost.ofArray(2L * Integer.BYTES * args.count());
   }
 
   /** Bytes of all queued requests. */

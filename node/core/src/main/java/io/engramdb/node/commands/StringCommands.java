@@ -24,11 +24,10 @@ import static io.engramdb.node.command.Traits.CHANGES;
 import static io.engramdb.node.command.Traits.READS;
 import static io.engramdb.node.command.Traits.STORES;
 
-import io.engramdb.node.command.StringValues;
-import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.command.ColdReads;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
@@ -45,6 +44,7 @@ import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.StringValues;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.StringValue;
@@ -147,16 +147,25 @@ final class StringCommands implements CommandFamily {
     table
         .write("mset", "1.0.1", -3, pairs, VERBATIM, StringCommands::mSet)
         .flags(DENYOOM)
-        .add(STORES, Routing.bySlot(FIRST), events(Shape.PAIRS, STRING, "set"), new StringValues(2, 2));
+        .add(
+            STORES,
+            Routing.bySlot(FIRST),
+            events(Shape.PAIRS, STRING, "set"),
+            new StringValues(2, 2));
     table
         .write("msetnx", "1.0.1", -3, newPairs, VERBATIM, StringCommands::mSetNx)
         .flags(DENYOOM)
-        .add(STORES, events(Shape.PAIRS, STRING, "set"), Replaces.IF_ABSENT, new StringValues(2, 2));
+        .add(
+            STORES, events(Shape.PAIRS, STRING, "set"), Replaces.IF_ABSENT, new StringValues(2, 2));
     List<KeySpec> countedPairs = List.of(KeySpec.countedPairsAt(1).with(OW, UPDATE));
     table
         .write("msetex", "8.4.0", -4, countedPairs, EFFECTS, StringCommands::mSetEx)
         .flags(DENYOOM, MOVABLE_KEYS)
-        .add(STORES, events(Shape.COUNTED_PAIRS, STRING, "set"), Replaces.PAIRS_WITH_SET_OPTIONS, new StringValues(3, 2));
+        .add(
+            STORES,
+            events(Shape.COUNTED_PAIRS, STRING, "set"),
+            Replaces.PAIRS_WITH_SET_OPTIONS,
+            new StringValues(3, 2));
     registerUpdates(table);
     registerCounters(table);
   }
@@ -238,33 +247,30 @@ final class StringCommands implements CommandFamily {
 
   /** {@code GET key} / bulk, null if absent / no effects / O(1). */
   private static void get(ExecutionContext cx, Args args, ReplyWriter reply) {
-    replyWithString(cx, Typed.readOne(cx, args), reply);
+    replyWithString(Typed.readOne(cx, args), reply);
   }
 
-  private static void replyWithString(
-      ExecutionContext cx, @Nullable Entry entry, ReplyWriter reply) {
+  private static void replyWithString(@Nullable Entry entry, ReplyWriter reply) {
     if (entry != null && entry.isShortString()) {
       reply.bulk(entry.stringArray(), entry.stringOffset(), entry.stringLength());
     } else if (entry != null && entry.isCold() && entry.type() == ValueType.STRING) {
-      replyWith(cx, (StringValue) entry.valueToRead(), reply);
+      replyWith((StringValue) entry.valueToRead(), reply);
     } else {
-      replyWith(cx, Typed.string(entry), reply);
+      replyWith(Typed.string(entry), reply);
     }
   }
 
-  private static void replyWith(
-      ExecutionContext cx, @Nullable StringValue string, ReplyWriter reply) {
+  private static void replyWith(@Nullable StringValue string, ReplyWriter reply) {
     if (string == null) {
       reply.nil();
     } else {
-      replyWithRange(cx, string, 0, string.length(), reply);
+      replyWithRange(string, 0, string.length(), reply);
     }
   }
 
-  private static void replyWithRange(
-      ExecutionContext cx, StringValue string, int from, int length, ReplyWriter reply) {
+  private static void replyWithRange(StringValue string, int from, int length, ReplyWriter reply) {
     if (string.chunks() instanceof ChunkedBytes chunks) {
-      reply.bulk(chunks, from, length, cx.memory()::require);
+      reply.bulk(chunks, from, length);
     } else {
       reply.bulk(string.array(), from, length);
     }
@@ -276,7 +282,7 @@ final class StringCommands implements CommandFamily {
     for (int i = 1; i < args.count(); i++) {
       Entry entry = Typed.read(cx, args, i);
       boolean isString = entry != null && entry.type() == ValueType.STRING;
-      replyWithString(cx, isString ? entry : null, reply);
+      replyWithString(isString ? entry : null, reply);
     }
   }
 
@@ -313,7 +319,7 @@ final class StringCommands implements CommandFamily {
     if (first > last || length == 0) {
       reply.bulk(args.array(), 0, 0);
     } else if (entry.stringObject() instanceof StringValue string) {
-      replyWithRange(cx, string, (int) first, (int) (last - first + 1), reply);
+      replyWithRange(string, (int) first, (int) (last - first + 1), reply);
     } else {
       ByteRange rest = Typed.stringPiece(entry, (int) first);
       reply.bulk(rest.array(), rest.offset(), (int) (last - first + 1));
@@ -371,7 +377,7 @@ final class StringCommands implements CommandFamily {
     SetOptions options = SetOptions.ofSet(cx, args);
     Entry entry = options.get ? Typed.read(cx, args, 1) : Typed.find(cx, args, 1);
     if (options.get) {
-      replyWith(cx, Typed.string(entry), reply);
+      replyWithOld(cx, Typed.string(entry), args, reply);
     }
     if (!options.allows(args, entry)) {
       if (!options.get) {
@@ -382,6 +388,16 @@ final class StringCommands implements CommandFamily {
     storeWith(cx, options, entry, args, 1, 2);
     if (!options.get) {
       reply.ok();
+    }
+  }
+
+  /** A long reply takes memory that the request had found for the new value and its effect. */
+  private static void replyWithOld(
+      ExecutionContext cx, @Nullable StringValue old, Args args, ReplyWriter reply) {
+    replyWith(old, reply);
+    if (old != null && old.chunks() != null && !cx.replaying()) {
+      long copies = 2 * ChunkedBytes.heapBytesOf(args.length(2));
+      cx.memory().require(copies - args.sumOfChunked(ChunkedWord::transferableBytes));
     }
   }
 
@@ -515,14 +531,14 @@ final class StringCommands implements CommandFamily {
   /** {@code GETSET key value} / old value or null / effects: verbatim / O(1). */
   private static void getSet(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = Typed.read(cx, args, 1);
-    replyWith(cx, Typed.string(entry), reply);
+    replyWithOld(cx, Typed.string(entry), args, reply);
     cx.db().clearExpiry(store(cx, entry, args, 1, 2));
   }
 
   /** {@code GETDEL key} / the value or null / effects: DEL if present / O(1). */
   private static void getDel(ExecutionContext cx, Args args, ReplyWriter reply) {
     Entry entry = Typed.read(cx, args, 1);
-    replyWith(cx, Typed.string(entry), reply);
+    replyWith(Typed.string(entry), reply);
     if (entry != null) {
       EffectWords.delete(cx, args, 1);
       cx.db().remove(entry);
@@ -584,7 +600,7 @@ final class StringCommands implements CommandFamily {
       return;
     }
     options.resolveTime(cx, args, "getex");
-    replyWith(cx, string, reply);
+    replyWith(string, reply);
     if (options.expireAtMs != SetOptions.NO_TIME) {
       if (options.absoluteTime && options.expireAtMs <= cx.nowMs() && !cx.keepsExpired()) {
         EffectWords.delete(cx, args, 1);

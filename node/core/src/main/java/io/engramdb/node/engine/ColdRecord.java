@@ -1,11 +1,11 @@
 package io.engramdb.node.engine;
 
-import java.util.List;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueType;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

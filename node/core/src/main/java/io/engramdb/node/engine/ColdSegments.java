@@ -83,7 +83,9 @@ final class ColdSegments {
       }
     }
     store.readAsync(
-        segments, (index, array, length) -> sinks.get(index).accept(index, array, length), whenDone);
+        segments,
+        (index, array, length) -> sinks.get(index).accept(index, array, length),
+        whenDone);
   }
 
   /** Decodes a record on the thread that delivers its last missing segment. */

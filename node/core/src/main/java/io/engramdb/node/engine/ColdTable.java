@@ -210,8 +210,7 @@ final class ColdTable {
     int length = (segments.size() - 1) * ColdSegments.SEGMENT_BYTES + segments.getLast().length;
     tier.writes++;
     storedBytes += length;
-    return new ColdRecord(
-        key, entry.type(), entry.moduleType(), length, (int) entry.valueBytes());
+    return new ColdRecord(key, entry.type(), entry.moduleType(), length, (int) entry.valueBytes());
   }
 
   // --- from flash

@@ -1,6 +1,5 @@
 package io.engramdb.node.engine;
 
-import java.util.function.ObjIntConsumer;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdStore.Space;
 import io.engramdb.node.engine.dict.ByteHash;
@@ -8,6 +7,7 @@ import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.Value;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 

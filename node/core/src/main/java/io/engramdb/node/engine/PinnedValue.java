@@ -1,7 +1,6 @@
 package io.engramdb.node.engine;
 
 import io.engramdb.node.engine.value.Value;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A cold value that stays readable until it is closed, whatever happens to its key. Any thread. */

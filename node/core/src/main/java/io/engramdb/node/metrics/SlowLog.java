@@ -1,6 +1,5 @@
 package io.engramdb.node.metrics;
 
-import java.util.Arrays;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.command.Args;
@@ -10,6 +9,7 @@ import io.engramdb.node.command.CommandSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
@@ -118,7 +118,8 @@ public final class SlowLog {
     }
     byte[] tail =
         ("... (" + (length - MAX_WORD_BYTES) + " more bytes)").getBytes(StandardCharsets.US_ASCII);
-    byte[] bytes = Arrays.copyOf(args.copyStart(word, MAX_WORD_BYTES), MAX_WORD_BYTES + tail.length);
+    byte[] bytes =
+        Arrays.copyOf(args.copyStart(word, MAX_WORD_BYTES), MAX_WORD_BYTES + tail.length);
     System.arraycopy(tail, 0, bytes, MAX_WORD_BYTES, tail.length);
     return Bytes.wrap(bytes);
   }

@@ -7,7 +7,6 @@ import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.command.ReplyWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,7 +180,7 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
   }
 
   @Override
-  public final void bulk(ChunkedBytes bytes, int from, int length, LongConsumer require) {
+  public final void bulk(ChunkedBytes bytes, int from, int length) {
     header('$', length);
     out.append(bytes, from, length);
     raw(LINE_END);

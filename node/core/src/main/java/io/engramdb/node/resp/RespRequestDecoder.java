@@ -1,17 +1,17 @@
 package io.engramdb.node.resp;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.function.LongConsumer;
-import io.engramdb.node.command.StringValues;
-import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.command.Numbers;
+import io.engramdb.node.command.StringValues;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one connection's requests out of a window of bytes, as ranges of its array: no object per

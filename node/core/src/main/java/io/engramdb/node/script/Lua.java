@@ -2,6 +2,7 @@ package io.engramdb.node.script;
 
 import static io.engramdb.node.script.LuaLayout.SLOT_BYTES;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.CommandError;
@@ -10,6 +11,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -162,6 +164,22 @@ final class Lua implements AutoCloseable {
       try (Arena once = Arena.ofConfined()) {
         MemorySegment copy = once.allocate(length);
         MemorySegment.copy(bytes, offset, copy, ValueLayout.JAVA_BYTE, 0, length);
+        LuaApi.PUSHLSTRING.call(stack, copy.address(), length);
+      }
+    } else {
+      push(stack, "");
+    }
+  }
+
+  /** As {@link #push(long, byte[], int, int)}, for a part of a long string. */
+  void push(long stack, ChunkedBytes bytes, int from, int length) {
+    if (length <= SCRATCH_BYTES) {
+      push(stack, bytes.toArray(from, length));
+    } else if (limits.admits(stack, length)) {
+      try (Arena once = Arena.ofConfined()) {
+        MemorySegment copy = once.allocate(length);
+        ByteBuffer target = copy.asByteBuffer();
+        bytes.forEach(from, length, target::put);
         LuaApi.PUSHLSTRING.call(stack, copy.address(), length);
       }
     } else {

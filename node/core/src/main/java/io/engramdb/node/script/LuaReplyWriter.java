@@ -2,6 +2,7 @@ package io.engramdb.node.script;
 
 import static io.engramdb.node.script.Lua.ascii;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Doubles;
@@ -318,6 +319,13 @@ final class LuaReplyWriter implements ReplyWriter {
   public void bulk(byte[] bytes, int offset, int length) {
     bytesWritten += length;
     lua.push(stack, bytes, offset, length);
+    written();
+  }
+
+  @Override
+  public void bulk(ChunkedBytes bytes, int from, int length) {
+    bytesWritten += length;
+    lua.push(stack, bytes, from, length);
     written();
   }
 

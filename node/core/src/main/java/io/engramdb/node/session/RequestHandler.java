@@ -1,11 +1,11 @@
 package io.engramdb.node.session;
 
-import org.jspecify.annotations.Nullable;
 import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Takes the requests and events of one {@link Connection}. Shard thread only. */
 @NullMarked
@@ -16,8 +16,8 @@ public interface RequestHandler {
   default void loggedIn() {}
 
   /**
-   * Where to take chunks for the next word of an incomplete request, or null if that word is none of
-   * its command's {@link io.engramdb.node.command.StringValues}.
+   * Where to take chunks for the next word of an incomplete request, or null if that word is none
+   * of its command's {@link io.engramdb.node.command.StringValues}.
    */
   @Nullable ChunkPool chunksForNextWord(Args incomplete);
 

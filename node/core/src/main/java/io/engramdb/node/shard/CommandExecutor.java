@@ -1,7 +1,7 @@
 package io.engramdb.node.shard;
 
-import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;

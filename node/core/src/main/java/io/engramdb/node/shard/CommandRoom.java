@@ -1,6 +1,5 @@
 package io.engramdb.node.shard;
 
-import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.RoomMaker;
 import io.engramdb.node.base.RoomMaker.Shortage;
@@ -161,7 +160,7 @@ final class CommandRoom {
   }
 
   private static long heldBytes(CommandSpec spec, Args args, ClientState client) {
-    return spec.isExec() ? client.transaction.heapBytes() : HeapCost.ofArray(args.sizeBytes());
+    return spec.isExec() ? client.transaction.heapBytes() : args.heapBytes();
   }
 
   private static Set<SparedKey> keysOf(CommandSpec spec, Args args, ClientState client) {

@@ -338,7 +338,12 @@ public final class CommitPipeline {
       seal(part, flags, 0, labeled, false);
       flags = 0;
     }
-    seal(new RecordPart(record.detach()), flags | EffectCodec.LAST_PART, effects, labeled, completes);
+    seal(
+        new RecordPart(record.detach()),
+        flags | EffectCodec.LAST_PART,
+        effects,
+        labeled,
+        completes);
   }
 
   /** Logs the last time of an era in an empty record, for which no reply waits. */
@@ -352,8 +357,7 @@ public final class CommitPipeline {
 
   /** Seals a whole record, or a part of a larger run; replies wait for the last part. */
   private void seal(RecordPart bytes, int flags, int effects, boolean labeled, boolean completes) {
-    runningChecksum =
-        EffectCodec.seal(bytes, flags, effects, lastLogTime, runningChecksum);
+    runningChecksum = EffectCodec.seal(bytes, flags, effects, lastLogTime, runningChecksum);
     if (labeled) {
       EffectCodec.markLabeled(bytes.head());
     }

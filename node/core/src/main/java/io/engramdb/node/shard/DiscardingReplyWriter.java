@@ -3,7 +3,6 @@ package io.engramdb.node.shard;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** For replay, where nobody listens; keeps only a failure, which replay must not have. */
@@ -44,7 +43,7 @@ final class DiscardingReplyWriter implements ReplyWriter {
   public void bulk(byte[] bytes, int offset, int length) {}
 
   @Override
-  public void bulk(ChunkedBytes bytes, int from, int length, LongConsumer require) {}
+  public void bulk(ChunkedBytes bytes, int from, int length) {}
 
   @Override
   public void bulk(String text) {}

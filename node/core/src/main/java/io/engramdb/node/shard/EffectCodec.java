@@ -69,7 +69,8 @@ public final class EffectCodec {
   }
 
   /** As {@link #seal(byte[], int, int, int, long, int)}. */
-  static int seal(RecordPart record, int parts, int effectCount, long timeMs, int previousChecksum) {
+  static int seal(
+      RecordPart record, int parts, int effectCount, long timeMs, int previousChecksum) {
     CRC32C crc = beginChecksum(previousChecksum);
     record.forEachBodyPiece(crc::update);
     writeHeader(record.head(), parts, effectCount, timeMs, (int) crc.getValue());

@@ -1,11 +1,11 @@
 package io.engramdb.node.shard;
 
-import java.util.Map;
-import io.engramdb.node.command.StringValues;
-import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ChunkedWord;
+import io.engramdb.node.command.StringValues;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** Parses the body of a whole or joined record, as {@link EffectCodec} defines it, in place. */

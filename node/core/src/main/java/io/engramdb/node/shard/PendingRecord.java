@@ -1,10 +1,10 @@
 package io.engramdb.node.shard;
 
-import java.util.Objects;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.shard.EffectLog.Kind;
 import io.engramdb.node.shard.EffectLog.Position;
 import java.util.ArrayList;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A sealed record of the {@link CommitPipeline} on its way. Shard thread only. */

@@ -53,8 +53,8 @@ final class RecordPart {
   }
 
   /**
-   * The whole record. No field keeps a copy: this object may be in the old generation, from where it
-   * would keep the copy alive after its own death.
+   * The whole record. No field keeps a copy: this object may be in the old generation, from where
+   * it would keep the copy alive after its own death.
    */
   byte[] toArray() {
     if (tail == null) {

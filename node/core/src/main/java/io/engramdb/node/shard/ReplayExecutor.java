@@ -170,7 +170,8 @@ public final class ReplayExecutor extends HandlerContext {
     appliedRecords++;
     if (parts == EffectCodec.WHOLE) {
       Invariant.check(openRun == null, "a whole record inside a split run, epoch %d", epoch);
-      applyBody(new EffectScanner(record, EffectCodec.HEADER_BYTES), EffectCodec.effectCount(record));
+      applyBody(
+          new EffectScanner(record, EffectCodec.HEADER_BYTES), EffectCodec.effectCount(record));
       return;
     }
     if ((parts & EffectCodec.FIRST_PART) != 0) {

@@ -1,11 +1,10 @@
 package io.engramdb.node.shard;
 
-import java.util.List;
-import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.TransactionState;
@@ -108,14 +107,16 @@ final class RequestCosts {
 
   /** Whether other work holds enough memory, for the time being, to cover what a request lacks. */
   boolean waitingHelps(Args args, long missingBytes) {
-    return memory.budget().transientBytes() - args.heapBytes() - IDLE_BYTES
-        >= missingBytes;
+    return memory.budget().transientBytes() - args.heapBytes() - IDLE_BYTES >= missingBytes;
   }
 
   private static long contentBytes(Args args) {
     long bytes = 0;
     for (int i = 1; i < args.count(); i++) {
-      bytes += args.chunks(i) instanceof ChunkedWord word ? word.heapBytes() : HeapCost.ofArray(args.length(i));
+      bytes +=
+          args.chunks(i) instanceof ChunkedWord word
+              ? word.heapBytes()
+              : HeapCost.ofArray(args.length(i));
     }
     return bytes;
   }

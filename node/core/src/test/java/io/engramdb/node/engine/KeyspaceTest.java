@@ -9,10 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.ChunkedBytes;
+import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.Invariant;
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.DecimalLong;

@@ -214,6 +214,7 @@ class MemoryAccountTest {
     isAccounted("strings", 80_000, false, i -> new StringValue(content, 0, content.length));
     isAccounted("strings that expire", 80_000, true, i -> StringValue.ofLong(i));
     isAccounted("strings of 10 kB", 1000, false, i -> StringValue.zeros(10_000));
+    isAccounted("strings in chunks", 200, false, i -> StringValue.zeros(17_000 + 1001 * i));
   }
 
   @Test

@@ -150,7 +150,8 @@ final class InputBudget {
     ticket.queued = true;
     queue.add(ticket);
     // The old buffer stays charged in this comparison: both exist while the bytes are copied.
-    boolean granted = fitsShare(ticket, costBytes) && ticket.newBytes(costBytes) <= budget.availableBytes();
+    boolean granted =
+        fitsShare(ticket, costBytes) && ticket.newBytes(costBytes) <= budget.availableBytes();
     setWaiting(ticket, !granted);
     if (granted) {
       grantedBytes += costBytes - ticket.grantedBytes;

@@ -1,10 +1,10 @@
 package io.engramdb.node.net;
 
-import io.engramdb.node.session.RequestHandler;
 import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.resp.RespRequestDecoder;
+import io.engramdb.node.session.RequestHandler;
 import io.netty.buffer.ByteBuf;
 
 /**
@@ -227,7 +227,9 @@ final class RequestInput {
   }
 
   private long cost(long size) {
-    return HeapCost.ofArray(size) + RespRequestDecoder.indexBytes(decoder.argumentsWithin(size)) + ticket.chunkBytes();
+    return HeapCost.ofArray(size)
+        + RespRequestDecoder.indexBytes(decoder.argumentsWithin(size))
+        + ticket.chunkBytes();
   }
 
   private void skip() {

@@ -2,8 +2,8 @@ package io.engramdb.node.net;
 
 import static java.util.Objects.requireNonNull;
 
-import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.resp.Resp2ReplyWriter;
@@ -113,7 +113,7 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
     writer.array(request.count());
     for (int i = 0; i < request.count(); i++) {
       if (request.chunks(i) instanceof ChunkedWord word) {
-        writer.bulk(word.bytes(), 0, request.length(i), _ -> {});
+        writer.bulk(word.bytes(), 0, request.length(i));
       } else {
         writer.bulk(request.array(), request.offset(i), request.length(i));
       }

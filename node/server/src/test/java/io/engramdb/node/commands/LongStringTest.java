@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.ChunkPool;
-import io.engramdb.node.command.StringValues;
-import io.engramdb.node.command.ChunkedWord;
-import io.engramdb.node.command.Args;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ChunkedWord;
+import io.engramdb.node.command.StringValues;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.KeyspaceValidator;

@@ -164,7 +164,8 @@ class LongRequestTest {
     long before = local.onLoop(LongRequestTest::allocatedBytes);
     reader.send(request("GET", "k"));
     Eventually.holds(
-        "a waiting reply", () -> local.onLoop(() -> budget.usedBytes(MemoryBudget.Use.REPLIES)) > 1_000_000);
+        "a waiting reply",
+        () -> local.onLoop(() -> budget.usedBytes(MemoryBudget.Use.REPLIES)) > 1_000_000);
     assertTrue(local.onLoop(LongRequestTest::allocatedBytes) - before < value.length() / 2);
     assertEquals(":9000000|", writer.ask("SETRANGE k 8999000 changed"));
     assertEquals(":1|", writer.ask("DEL k"));

@@ -9,8 +9,6 @@ import static io.engramdb.node.server.Pipelines.set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.script.ScriptCache;
@@ -20,7 +18,9 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.MemoryBudget.Use;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.sim.SimOptions;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An edit copies a large string that a snapshot needs, and the budget must know of the copy. */
+/** An edit copies the chunk of a string that a snapshot needs, and the budget must know of it. */
 class SnapshotCopyMemoryTest {
   private static final int VALUE_BYTES = 3 << 20;
   private static final int KEYS_BEFORE = 30_000;
@@ -52,7 +53,7 @@ class SnapshotCopyMemoryTest {
     long shown = primary.durable().snapshotStatus().shownKeys();
     assertTrue(shown > 0 && shown < KEYS_BEFORE, shown + " keys are visited");
     long held = primary.shard().memory().budget().usedBytes(Use.SNAPSHOT);
-    assertTrue(held >= VALUE_BYTES, held + " bytes");
+    assertTrue(held >= ChunkedBytes.CHUNK_BYTES && held < VALUE_BYTES / 10, held + " bytes");
     world.runFor(1_000);
   }
 }

@@ -241,7 +241,7 @@ public final class StringValue extends Value implements Lendable {
       }
       if (content instanceof ChunkedBytes chunks) {
         if (loan != null) {
-          loan.record(() -> chunks.truncate(oldLength), () -> chunks.growTo(length));
+          loan.record(chunks.captureSize(), () -> chunks.growTo(length));
         }
         chunks.growTo(length);
       } else {

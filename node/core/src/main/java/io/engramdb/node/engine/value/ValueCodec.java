@@ -1,10 +1,10 @@
 package io.engramdb.node.engine.value;
 
-import java.io.SequenceInputStream;
 import java.io.ByteArrayInputStream;
-import java.util.Collections;
-import java.util.ArrayList;
 import java.io.IOException;
+import java.io.SequenceInputStream;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -67,7 +67,8 @@ public final class ValueCodec {
   public static Value decode(List<byte[]> segments) {
     List<ByteArrayInputStream> streams = segments.stream().map(ByteArrayInputStream::new).toList();
     ValueInput in =
-        new ValueInput(STREAM_BUFFER_BYTES, new SequenceInputStream(Collections.enumeration(streams)));
+        new ValueInput(
+            STREAM_BUFFER_BYTES, new SequenceInputStream(Collections.enumeration(streams)));
     return read(typeOf(in.count()), in);
   }
 

@@ -1,11 +1,11 @@
 package io.engramdb.node.transaction.common;
 
-import io.engramdb.node.command.ChunkedWord;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ChunkedWord;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.DatabaseKey;
