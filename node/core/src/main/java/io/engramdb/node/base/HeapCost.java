@@ -13,6 +13,19 @@ public final class HeapCost {
 
   private static final int ARRAY_HEADER_BYTES = 12;
 
+  private static final int MIN_REGION_BYTES = 2 << 20;
+
+  /** The launcher chooses larger regions only above this heap size. */
+  private static final long MIN_REGION_HEAP_BYTES = 8L << 30;
+
+  public static final int MAX_PAGE_BYTES = 32 << 20;
+
+  /** The size of the large arrays that hold keys: one region each, which G1 never copies. */
+  public static final int PAGE_BYTES =
+      Runtime.getRuntime().maxMemory() <= MIN_REGION_HEAP_BYTES
+          ? MIN_REGION_BYTES
+          : Math.clamp(Region.BYTES, MIN_REGION_BYTES, MAX_PAGE_BYTES);
+
   private HeapCost() {}
 
   /** The cost of an array whose elements take that many bytes, among many of the same size. */
@@ -33,15 +46,13 @@ public final class HeapCost {
 
   /** Initialized with the first large object, which keeps JMX out of the start-up path. */
   private static final class Region {
-    /** The launcher's setting; tools that run another collector estimate with it. */
-    private static final long SERVER_BYTES = 2 << 20;
-
     static final long BYTES = read();
 
     private static long read() {
       var vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
       long bytes = Long.parseLong(vm.getVMOption("G1HeapRegionSize").getValue());
-      return bytes > 0 ? bytes : SERVER_BYTES;
+      // Tools run another collector.
+      return bytes > 0 ? bytes : MIN_REGION_BYTES;
     }
   }
 }

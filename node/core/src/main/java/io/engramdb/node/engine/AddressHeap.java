@@ -2,15 +2,18 @@ package io.engramdb.node.engine;
 
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.DueHeap;
-import io.engramdb.node.engine.value.HeapSize;
-import java.util.Arrays;
+import io.engramdb.node.engine.value.LongPages;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
 /** Keys of one database by a time, as addresses of their {@link Records}. Shard thread only. */
 abstract class AddressHeap extends DueHeap {
 
-  private long[] addresses = new long[INITIAL_PLACES];
+  private final LongPages addresses = new LongPages();
+
+  AddressHeap() {
+    addresses.resize(INITIAL_PLACES);
+  }
 
   /** The place that the record was told last, -1 at first. */
   abstract int place(long address);
@@ -27,7 +30,7 @@ abstract class AddressHeap extends DueHeap {
     int place = place(address);
     if (place < 0) {
       place = newPlace();
-      addresses[place] = address;
+      addresses.set(place, address);
       setPlace(address, place);
     }
     settle(place, timeMs);
@@ -46,53 +49,68 @@ abstract class AddressHeap extends DueHeap {
   final void moved(long to) {
     int place = place(to);
     if (place >= 0) {
-      addresses[place] = to;
+      addresses.set(place, to);
     }
   }
 
   /** The key that is due first, or {@link Records#NONE}. */
   final long first() {
-    return size() == 0 ? Records.NONE : addresses[0];
+    return size() == 0 ? Records.NONE : addresses.get(0);
   }
 
   /** Visits the keys that are due, the first one first, until the visitor returns false. */
   final void forEachDue(long nowMs, LongPredicate visitor) {
-    forEachPlaceDue(nowMs, place -> visitor.test(addresses[place]));
+    forEachPlaceDue(nowMs, place -> visitor.test(addresses.get(place)));
   }
 
   /** The key at a place below {@link #size}. */
   final long addressAt(int place) {
-    return addresses[place];
+    return addresses.get(place);
   }
 
   /** A key at random, or {@link Records#NONE}. */
   final long random(RandomGenerator random) {
-    return size() == 0 ? Records.NONE : addresses[random.nextInt(size())];
+    return size() == 0 ? Records.NONE : addresses.get(random.nextInt(size()));
   }
 
   /** Heap bytes of the arrays, for memory accounting. */
   final long sizeBytes() {
-    return 2 * HeapSize.ofLongs(places());
+    return 2 * LongPages.sizeBytes(places());
+  }
+
+  /** A page at a time, so that growth needs no headroom and evicts no keys in bursts. */
+  @Override
+  protected final int grownPlaces(int places) {
+    return places + Math.min(places, LongPages.PAGE_LENGTH);
+  }
+
+  @Override
+  protected final int shrunkPlaces(int places) {
+    if (places <= LongPages.PAGE_LENGTH) {
+      return super.shrunkPlaces(places);
+    }
+    int fewer = places - LongPages.PAGE_LENGTH;
+    return size() < fewer - LongPages.PAGE_LENGTH / 2 ? fewer : places;
   }
 
   @Override
   protected final void resizeItems(int places) {
-    addresses = Arrays.copyOf(addresses, places);
+    addresses.resize(places);
   }
 
   @Override
   protected final void moveItem(int from, int to) {
-    addresses[to] = addresses[from];
-    setPlace(addresses[to], to);
+    addresses.set(to, addresses.get(from));
+    setPlace(addresses.get(to), to);
   }
 
   @Override
   protected final void clearItem(int place) {
-    addresses[place] = Records.NONE;
+    addresses.set(place, Records.NONE);
   }
 
   @Override
   protected final int believedPlace(int place) {
-    return place(addresses[place]);
+    return place(addresses.get(place));
   }
 }

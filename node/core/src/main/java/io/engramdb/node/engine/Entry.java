@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
@@ -32,6 +33,9 @@ public final class Entry {
   private int hash;
   private long address;
 
+  /** That of the address' page, while {@link Records#CHECKS_GENERATIONS}. */
+  private int generation;
+
   /** One that is to {@link #become} another. */
   Entry() {
     table = KeyTable.NONE;
@@ -41,6 +45,7 @@ public final class Entry {
     this.table = table;
     this.hash = hash;
     this.address = address;
+    noteGeneration();
   }
 
   /** Is that key from now on, until the next call: who has little time saves an object. */
@@ -48,7 +53,14 @@ public final class Entry {
     table = newTable;
     hash = newHash;
     address = newAddress;
+    noteGeneration();
     return this;
+  }
+
+  private void noteGeneration() {
+    if (Records.CHECKS_GENERATIONS) {
+      generation = records().generationAt(address);
+    }
   }
 
   /** Is no key any more, and keeps nobody's memory. */
@@ -71,7 +83,11 @@ public final class Entry {
 
   /** Where it is, also if it was moved by a change that went through another object. */
   long address() {
+    if (Records.CHECKS_GENERATIONS) {
+      Invariant.check(generation == records().generationAt(address), "an entry outlived its page");
+    }
     address = records().current(address);
+    noteGeneration();
     return address;
   }
 
@@ -433,6 +449,7 @@ public final class Entry {
     if (to != address) {
       table.moved(hash, address, to);
       address = to;
+      noteGeneration();
     }
   }
 

@@ -1,7 +1,6 @@
 package io.engramdb.node.engine.records;
 
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Visits the records of one {@link Records} in the order of their memory, a few at a time, while
@@ -10,16 +9,18 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class ArenaCursor {
+  private static final int NOT_BEGUN = 0;
+
   /** Arrays that are added later are not visited, so writes cannot prolong the pass for ever. */
   private int segmentsLeft = -1;
 
   private int segment;
 
-  /** The array that has been begun. The cleaner may drop it, and another may take its number. */
-  private byte @Nullable [] array;
+  /** That of the page that has been begun. The cleaner may release it, and it may be reused. */
+  private int generation;
 
   /** Always the start of a record: never the array's end, which the newest record may grow over. */
-  private int unit;
+  private int unit = NOT_BEGUN;
 
   /** Passes over that many records, live or not. Returns false once there are no more. */
   public boolean advance(Records records, int count, Records.Visitor visitor) {
@@ -28,7 +29,6 @@ public final class ArenaCursor {
     }
     for (int i = 0; i < count; i++) {
       if (segmentsLeft == 0 || segment >= records.segmentCount()) {
-        array = null;
         return false;
       }
       visitNext(records, visitor);
@@ -36,13 +36,12 @@ public final class ArenaCursor {
     return true;
   }
 
-  @SuppressWarnings("ReferenceEquality")
   private void visitNext(Records records, Records.Visitor visitor) {
-    if (array == null) {
-      array = records.segmentArray(segment);
+    if (unit == NOT_BEGUN) {
+      generation = records.generationOf(segment);
       unit = Records.FIRST_UNIT;
     }
-    if (array != records.segmentArray(segment) || records.livingIn(segment) == 0) {
+    if (generation != records.generationOf(segment) || records.livingIn(segment) == 0) {
       nextSegment();
       return;
     }
@@ -57,7 +56,7 @@ public final class ArenaCursor {
   }
 
   private void nextSegment() {
-    array = null;
+    unit = NOT_BEGUN;
     segment++;
     segmentsLeft--;
   }

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.records;
 
+import io.engramdb.node.base.HeapCost;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ final class Buckets {
   private static final int BUCKET_LONGS = SLOTS + 1;
 
   /** With the header of the array, exactly a region of the collector; see {@link Records}. */
-  private static final int PAGE_BUCKETS = 32_760;
+  private static final int PAGE_BUCKETS = HeapCost.PAGE_BYTES / (BUCKET_LONGS * Long.BYTES) - 8;
 
   /** The first bucket begins where a line of the cache does if the array is one region. */
   private static final int PAGE_START = 6;

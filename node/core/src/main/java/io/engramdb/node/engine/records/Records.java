@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.records;
 
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.engine.value.ByteRange;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * until the next cleaning. Before that, a record that was moved says where to.
  *
  * <p>An address counts units of eight bytes: the number of the array in the upper bits, the place
- * in it in the lower 18. Shard thread only.
+ * in it in the lower 22. Shard thread only.
  *
  * <pre>
  * 0   size in units (12 bits), length of the key (12), flags
@@ -68,13 +69,14 @@ public final class Records {
   /** What a record grows by while its value is on flash. */
   public static final int TRAILER_BYTES = 16;
 
-  private static final int PLACE_BITS = 18;
-  private static final int PLACE_MASK = (1 << PLACE_BITS) - 1;
+  /** Whether handles must compare the {@linkplain #generationAt generation} at each access. */
+  public static final boolean CHECKS_GENERATIONS = PagePool.POISONS;
 
-  /**
-   * Bytes of an array: with its header, exactly a region of the collector as the launcher sets it.
-   */
-  static final int SEGMENT_BYTES = (2 << 20) - 16;
+  private static final int PLACE_BITS =
+      Integer.numberOfTrailingZeros(HeapCost.MAX_PAGE_BYTES / UNIT_BYTES);
+
+  private static final int MAX_SEGMENTS = 1 << ADDRESS_BITS - PLACE_BITS;
+  private static final int PLACE_MASK = (1 << PLACE_BITS) - 1;
 
   /** The first arrays are as small as that, each later one a quarter of what lives. */
   private static final int MIN_SEGMENT_BYTES = 4 << 10;
@@ -95,7 +97,11 @@ public final class Records {
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final ObjectPool objects = new ObjectPool();
+  private final PagePool pool;
   private byte[][] segments = {};
+
+  /** How often each number has lost its array. The same array may return under the same number. */
+  private int[] generations = {};
 
   /** Units of each array up to where its records end, and those of records that live. */
   private int[] ends = {};
@@ -111,6 +117,14 @@ public final class Records {
 
   /** Of all records that were ever written. */
   private long allocatedUnits;
+
+  public Records() {
+    this(HeapCost.PAGE_BYTES);
+  }
+
+  Records(int pageBytes) {
+    pool = new PagePool(pageBytes);
+  }
 
   // --- memory
 
@@ -148,16 +162,18 @@ public final class Records {
     while (number < segments.length && segments[number].length > 0) {
       number++;
     }
+    Invariant.check(number < MAX_SEGMENTS, "an arena of %d pages", number);
     if (number == segments.length) {
       int room = number + 1 + number / 2;
       segments = Arrays.copyOf(segments, room);
       Arrays.fill(segments, number, room, NO_SEGMENT);
       ends = Arrays.copyOf(ends, room);
       living = Arrays.copyOf(living, room);
+      generations = Arrays.copyOf(generations, room);
     }
     long wanted = Math.max(MIN_SEGMENT_BYTES, livingUnits * UNIT_BYTES / SEGMENT_SHARE);
     wanted = Math.max(wanted, (long) (FIRST_UNIT + units) * UNIT_BYTES);
-    segments[number] = new byte[(int) Math.min(SEGMENT_BYTES, wanted)];
+    segments[number] = pool.take(wanted);
     ends[number] = FIRST_UNIT;
     living[number] = 0;
     totalBytes += segments[number].length;
@@ -169,7 +185,9 @@ public final class Records {
     Invariant.check(living[number] == 0, "%d units live in segment %d", living[number], number);
     totalBytes -= segments[number].length;
     writtenUnits -= ends[number] - FIRST_UNIT;
+    pool.release(segments[number], livingBytes());
     segments[number] = NO_SEGMENT;
+    generations[number]++;
   }
 
   /**
@@ -197,8 +215,13 @@ public final class Records {
     return segments.length;
   }
 
-  byte[] segmentArray(int segment) {
-    return segments[segment];
+  int generationOf(int segment) {
+    return generations[segment];
+  }
+
+  /** Changes when the page of this address is released. */
+  public int generationAt(long address) {
+    return address == NONE ? 0 : generations[(int) (address >>> PLACE_BITS)];
   }
 
   int endOf(int segment) {
@@ -235,9 +258,19 @@ public final class Records {
     return livingUnits * UNIT_BYTES;
   }
 
-  /** Bytes that no record uses: of records that are gone, and behind the newest. */
+  /** Bytes that no record uses: of records that are gone, after the newest, and in the pool. */
   public long spareBytes() {
-    return totalBytes - livingUnits * UNIT_BYTES;
+    return totalBytes + pool.keptBytes() - livingUnits * UNIT_BYTES;
+  }
+
+  /** The most that {@link #spareBytes} exceeds the garbage by. */
+  public long reserveBytes() {
+    return pool.reserveBytes(livingBytes());
+  }
+
+  /** How many values and keys are objects. */
+  public int objectCount() {
+    return objects.size();
   }
 
   /** Bytes of what leads to values that are objects. */

@@ -3,6 +3,7 @@ package io.engramdb.node.engine.value;
 import io.engramdb.node.base.Invariant;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When things become due, the soonest first; what they are, who extends this knows.
@@ -22,11 +23,13 @@ public abstract class DueHeap {
   /** Places at first. One more than there are items is always free: who is moved waits there. */
   protected static final int INITIAL_PLACES = 4;
 
-  /** When the item at each place is due, Unix milliseconds. */
   /** Larger heaps grow by a quarter: doubling could add a third to the data in one step. */
   private static final int DOUBLED_PLACES = 1 << 20;
 
+  /** When the item at each place is due, Unix milliseconds: the first page, and any others. */
   private long[] timesMs = new long[INITIAL_PLACES];
+
+  private @Nullable LongPages laterTimesMs;
 
   private int size;
 
@@ -48,31 +51,59 @@ public abstract class DueHeap {
 
   /** Places that there is room for. */
   protected final int places() {
-    return timesMs.length;
+    return timesMs.length + (laterTimesMs == null ? 0 : laterTimesMs.length());
+  }
+
+  /** The places that follow when these are full. */
+  protected int grownPlaces(int places) {
+    return places + (places < DOUBLED_PLACES ? places : places / 4);
+  }
+
+  /** The places that remain after a removal; the same number keeps them. */
+  protected int shrunkPlaces(int places) {
+    return places > INITIAL_PLACES && size < places / 4 ? places / 2 : places;
+  }
+
+  private long time(int place) {
+    return place < timesMs.length ? timesMs[place] : later().get(place - timesMs.length);
+  }
+
+  private void setTime(int place, long timeMs) {
+    if (place < timesMs.length) {
+      timesMs[place] = timeMs;
+    } else {
+      later().set(place - timesMs.length, timeMs);
+    }
+  }
+
+  private LongPages later() {
+    if (laterTimesMs == null) {
+      laterTimesMs = new LongPages();
+    }
+    return laterTimesMs;
   }
 
   /** When the first item is due, or {@link Long#MAX_VALUE} if there is none. */
   public final long firstMs() {
-    return size == 0 ? Long.MAX_VALUE : timesMs[0];
+    return size == 0 ? Long.MAX_VALUE : time(0);
   }
 
   /** When the item at that place is due, or {@link #NO_TIME} for a place below 0. */
   protected final long timeMsAt(int place) {
-    return place < 0 ? NO_TIME : timesMs[place];
+    return place < 0 ? NO_TIME : time(place);
   }
 
   /** The place at the end for an item that the caller puts there, and then {@link #settle}s. */
   protected final int newPlace() {
-    if (size + 1 == timesMs.length) {
-      resize(
-          timesMs.length + (timesMs.length < DOUBLED_PLACES ? timesMs.length : timesMs.length / 4));
+    if (size + 1 == places()) {
+      resize(grownPlaces(places()));
     }
     return size++;
   }
 
   /** Moves the item at that place to where its time belongs. */
   protected final void settle(int place, long timeMs) {
-    timesMs[place] = timeMs;
+    setTime(place, timeMs);
     siftDown(siftUp(place));
   }
 
@@ -84,16 +115,25 @@ public abstract class DueHeap {
     } else {
       moveItem(size, place);
       clearItem(size);
-      settle(place, timesMs[size]);
+      settle(place, time(size));
     }
-    if (timesMs.length > INITIAL_PLACES && size < timesMs.length / 4) {
-      resize(timesMs.length / 2);
+    int places = shrunkPlaces(places());
+    if (places < places()) {
+      resize(places);
     }
   }
 
   private void resize(int places) {
     resizeItems(places);
-    timesMs = Arrays.copyOf(timesMs, places);
+    int first = Math.min(places, LongPages.PAGE_LENGTH);
+    if (first != timesMs.length) {
+      timesMs = Arrays.copyOf(timesMs, first);
+    }
+    if (places > first) {
+      later().resize(places - first);
+    } else {
+      laterTimesMs = null;
+    }
   }
 
   /** Items that are due at that moment. O(their number). */
@@ -114,7 +154,7 @@ public abstract class DueHeap {
     // What is due last has nothing below it.
     int firstLeaf = (size + ARITY - 2) / ARITY;
     for (int place = size - 1; place >= firstLeaf; place--) {
-      if (timesMs[place] > atMs) {
+      if (time(place) > atMs) {
         return false;
       }
     }
@@ -128,7 +168,7 @@ public abstract class DueHeap {
 
   /** The depth is that of the heap. */
   private boolean visitDue(int place, long atMs, IntPredicate visitor) {
-    if (place >= size || timesMs[place] > atMs) {
+    if (place >= size || time(place) > atMs) {
       return true;
     }
     if (!visitor.test(place)) {
@@ -148,7 +188,7 @@ public abstract class DueHeap {
       int believed = believedPlace(place);
       Invariant.check(believed == place, "an item at %d believes to be at %d", place, believed);
       Invariant.check(
-          timesMs[Math.max(0, place - 1) / ARITY] <= timesMs[place],
+          time(Math.max(0, place - 1) / ARITY) <= time(place),
           "the item at %d is due before its parent",
           place);
     }
@@ -156,11 +196,11 @@ public abstract class DueHeap {
 
   /** Moves what is at that place towards the front; returns where it is then. */
   private int siftUp(int from) {
-    long timeMs = timesMs[from];
+    long timeMs = time(from);
     int place = from;
     while (place > 0) {
       int parent = (place - 1) / ARITY;
-      if (timesMs[parent] <= timeMs) {
+      if (time(parent) <= timeMs) {
         break;
       }
       place = give(from, place, parent);
@@ -169,7 +209,7 @@ public abstract class DueHeap {
   }
 
   private void siftDown(int from) {
-    long timeMs = timesMs[from];
+    long timeMs = time(from);
     int place = from;
     while (true) {
       int firstChild = place * ARITY + 1;
@@ -179,11 +219,11 @@ public abstract class DueHeap {
       int least = firstChild;
       int end = Math.min(firstChild + ARITY, size);
       for (int child = firstChild + 1; child < end; child++) {
-        if (timesMs[child] < timesMs[least]) {
+        if (time(child) < time(least)) {
           least = child;
         }
       }
-      if (timesMs[least] >= timeMs) {
+      if (time(least) >= timeMs) {
         break;
       }
       place = give(from, place, least);
@@ -197,7 +237,7 @@ public abstract class DueHeap {
       moveItem(start, size);
     }
     moveItem(place, gap);
-    timesMs[gap] = timesMs[place];
+    setTime(gap, time(place));
     return place;
   }
 
@@ -205,7 +245,7 @@ public abstract class DueHeap {
     if (gap != start) {
       moveItem(size, gap);
       clearItem(size);
-      timesMs[gap] = timeMs;
+      setTime(gap, timeMs);
     }
     return gap;
   }
