@@ -26,10 +26,9 @@ is_linux() { [ "$(uname -s 2>/dev/null || echo Linux)" = Linux ]; }
 
 add_server_flags() {
   flags+=(
-    # Short pauses, from a young generation that may be small.
-    -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:NewSize=16m
-    # Keys and short strings live in arrays that fill one region each, which G1 never moves.
-    -XX:G1HeapRegionSize=2m
+    -XX:+UseG1GC -XX:MaxGCPauseMillis=20
+    # A full heap has no empty regions, and less garbage than G1 would bother to collect.
+    -XX:+UnlockExperimentalVMOptions -XX:G1MixedGCLiveThresholdPercent=90 -XX:G1HeapWastePercent=1
     # Objects that survive two collections are data, so further copying is wasted.
     -XX:MaxTenuringThreshold=1
     # A nearly full heap is marked again and again. Looking for unused classes and compiled code
@@ -91,26 +90,45 @@ add_cache_flags() {
   fi
 }
 
-# add_heap_flags COMMAND. A server's heap has a fixed size.
+# add_collector_flags HEAP_MB YOUNG_MB: the sizes that follow the heap, and the largest young one.
+add_collector_flags() {
+  local region least most
+  region=$(region_mb "$1")
+  least=$((region > 4 ? 3 * region : 16))
+  # With a young generation of one size, G1 would not fill a pause with old regions.
+  most=$(($2 > least ? $2 : least + region))
+  flags+=(
+    # Keys and short strings live in arrays that fill one region each, which G1 never moves.
+    "-XX:G1HeapRegionSize=${region}m"
+    "-XX:NewSize=${least}m" "-XX:MaxNewSize=${most}m"
+    # One pause copies at least this fraction of the old regions, whatever the pause goal says.
+    "-XX:G1MixedGCCountTarget=$(($1 > 192 ? $1 / 24 : 8))"
+  )
+}
+
+# add_heap_flags COMMAND ARGUMENT... A server's heap has a fixed size.
 add_heap_flags() {
-  local heap=${ENGRAM_HEAP:-} limit
+  local heap=${ENGRAM_HEAP:-} limit heap_mb machine_kb=0 young_mb
   if limit=$(memory_limit_mb /); then
     flags+=("-Dengram.memoryLimitMb=$limit")
   fi
   if [ "$heap" = auto ]; then
-    heap=$(automatic_heap / "$1") || exit
+    heap=$(automatic_heap / "$@") || exit
   fi
   if [ -n "$heap" ]; then
     flags+=("-Xms$heap" "-Xmx$heap")
+    heap_mb=$(size_mb "$heap")
   else
     flags+=(-XX:InitialRAMPercentage=25 -XX:MaxRAMPercentage=25)
+    [ ! -r /proc/meminfo ] || read -r _ machine_kb _ </proc/meminfo
+    heap_mb=$((${limit:-$((machine_kb / 1024))} / 4))
   fi
 
   if [ "$1" = host ]; then
     # Many shards: pages are touched only as they fill, the young generation does not grow with
     # the sum of their shares, and their event loops share a few buffer pools.
+    add_collector_flags "$heap_mb" 32
     flags+=(
-      -XX:MaxNewSize=32m
       -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=4
       -Dio.netty.allocator.smallCacheSize=64
     )
@@ -122,7 +140,8 @@ add_heap_flags() {
 
   # A larger young generation would raise the resident size without shortening pauses. It would
   # also take the regions that growing data need, so that a collection finds none to copy to.
-  flags+=(-XX:+UnlockExperimentalVMOptions -XX:G1MaxNewSizePercent=12)
+  young_mb=$((heap_mb < 256 ? heap_mb / 8 : heap_mb < 1024 ? 32 : heap_mb / 32))
+  add_collector_flags "$heap_mb" $((young_mb < 128 ? young_mb : 128))
   if [ "$(size_mb "$heap")" -ge 2048 ]; then
     # Such a heap accepts values of 340 MB and more. Allocating one in untouched pages pauses the
     # process for seconds, which causes an election.
@@ -168,10 +187,11 @@ select_flags() {
       umask 077 # Data files are private to their owner.
       add_server_flags
       add_cache_flags
-      add_heap_flags "$1"
+      add_heap_flags "$@"
       ;;
     rehearse)
       add_server_flags
+      add_collector_flags 256 128
       flags+=(-Xmx256m)
       ;;
     serve | operator)

@@ -80,8 +80,8 @@ class MemoryScenario {
   @Test
   void megabyteValuesFillMemoryAndAreThenRefused() throws IOException {
     String value = value(MB);
-    // Each takes a collector region of 2 MB, and half of the heap holds data.
-    for (int i = 0; i < 64; i++) {
+    // Each takes a collector region of 2 MB, and the heap holds 154 MB of data.
+    for (int i = 0; i < 77; i++) {
       client.call("SET", "doc:" + i, value).orFail();
     }
     assertTrue(client.call("SET", "more", value).text().startsWith("OOM"));
@@ -94,7 +94,7 @@ class MemoryScenario {
             .resolve(cluster.status().nodes().getFirst().name())
             .resolve("engram.log");
     assertTrue(
-        Files.readString(log).contains("maxmemory is not set: writes are refused above 128 MB"));
+        Files.readString(log).contains("maxmemory is not set: writes are refused above 154 MB"));
   }
 
   @Test
@@ -103,7 +103,7 @@ class MemoryScenario {
     for (int i = 0; i < 200; i++) {
       assertEquals(MB, client.call("SETRANGE", "doc:" + i, "" + (MB - 1), "x").number());
     }
-    assertEquals(63, client.call("DBSIZE").number());
+    assertEquals(76, client.call("DBSIZE").number());
   }
 
   @Test

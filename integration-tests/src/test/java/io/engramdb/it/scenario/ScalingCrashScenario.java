@@ -98,8 +98,9 @@ class ScalingCrashScenario {
         scale("--heap " + megabytes + "m");
         // A killed primary returns with the new heap. Spare it next time, to reach the transfer.
         seen.put("restart-node", 3);
+        int dataMegabytes = megabytes == 300 ? 192 : 100;
         for (ManagedCluster.Member member : cluster.members()) {
-          assertTrue(cluster.info(member).contains("maxmemory:" + (megabytes << 19)));
+          assertTrue(cluster.info(member).contains("maxmemory:" + (dataMegabytes << 20)));
         }
       }
       load.finish(cluster);

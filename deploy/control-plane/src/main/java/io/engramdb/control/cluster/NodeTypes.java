@@ -7,7 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.store.PrivateFiles;
 import io.engramdb.node.base.FlashSizing;
-import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.base.TextLines;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,7 +104,7 @@ public final class NodeTypes {
 
   /** In whole megabytes, for display. */
   private static long dataBytes(long heapBytes, boolean tiered) {
-    return Math.ceilDiv(MemoryBudget.defaultMaxMemoryBytes(heapBytes, tiered), 1 << 20) << 20;
+    return Math.ceilDiv(MemorySizing.maxMemoryBytes(heapBytes, tiered), 1 << 20) << 20;
   }
 
   private static long bytes(String number, String unit) {

@@ -1,5 +1,6 @@
 package io.engramdb.operator.controller;
 
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
@@ -29,6 +30,7 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         true,
         hasOwnImage,
         hasOwnImage,
+        hasOwnImage || choosesPool(),
         sharesRestore ? System.currentTimeMillis() : 0);
   }
 
@@ -47,7 +49,14 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         kept.largeHeap() || !spec.size().memory().equals(before.spec().size().memory()),
         kept.atomicMultiKey(),
         kept.strictMultiKey(),
+        kept.denseHeap() || choosesPool(),
         0);
+  }
+
+  /** An earlier cluster opts in to the larger heap by naming the pool that it leaves. */
+  private boolean choosesPool() {
+    return spec.parameters().keySet().stream()
+        .anyMatch(MemorySizing.POOL_DIRECTIVE::equalsIgnoreCase);
   }
 
   /** A member's volume may be tied to its machine, which must therefore remain eligible. */

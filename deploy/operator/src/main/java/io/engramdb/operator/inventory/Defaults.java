@@ -14,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param largeHeap whether a derived heap may take more than two thirds of the memory
  * @param atomicMultiKey whether that directive is on. Omitted if off, for earlier operators
  * @param strictMultiKey the same for {@code atomic-multi-key-strict}
+ * @param denseHeap whether heap and {@code maxmemory} follow the rule of feature version 4
  * @param sharedRestoreMs when a restore into several shards was accepted, so that their pods choose
  *     the same backup. Otherwise, and once the cluster has started, 0 and omitted
  */
@@ -25,7 +26,9 @@ public record Defaults(
     boolean largeHeap,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atomicMultiKey,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean strictMultiKey,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean denseHeap,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long sharedRestoreMs) {
   /** The behaviour of the operators that stored no defaults. */
-  public static final Defaults ORIGINAL = new Defaults("", false, false, false, false, false, 0);
+  public static final Defaults ORIGINAL =
+      new Defaults("", false, false, false, false, false, false, 0);
 }

@@ -3,7 +3,6 @@ package io.engramdb.operator.inventory;
 import static java.util.Objects.requireNonNullElse;
 
 import io.engramdb.node.base.DataCapacity;
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.orchestration.Placement;
 import io.engramdb.node.orchestration.Placement.Position;
 import io.engramdb.operator.api.ClusterSpec;
@@ -47,7 +46,7 @@ public record Desired(ClusterSpec spec, String image, List<String> zones, Defaul
   }
 
   public DataCapacity capacity() {
-    long share = MemoryBudget.defaultMaxMemoryBytes(size().heapBytes(), size().flashBytes() > 0);
+    long share = size().maxMemoryBytes(defaults);
     long configured = Long.parseLong(parameters().perNode().getOrDefault("maxmemory", "0"));
     return new DataCapacity(
         configured == 0 ? share : Math.min(share, configured), size().flashBytes());

@@ -94,7 +94,7 @@ public record MemberConfiguration(Inventory inventory, MemberEntry member) {
         .set("sentinel-port", Ports.SENTINEL)
         .set("metrics-bind", "0.0.0.0")
         .set("metrics-port", Ports.METRICS)
-        .maxMemory(size.heapBytes(), size.flashBytes() > 0)
+        .set("maxmemory", size.maxMemoryBytes(inventory.desired().defaults()))
         .set("include", ADMIN.resolve(LOGIN_FILE))
         .setAll(inventory.desired().parameters().defaults());
     if (size.flashBytes() > 0) {

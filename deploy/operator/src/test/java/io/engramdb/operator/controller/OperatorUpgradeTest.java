@@ -38,7 +38,7 @@ class OperatorUpgradeTest {
   @Test
   void newClusterSelectsTheImagesCpuUnlessItsSpecChoosesAnother() {
     assertEquals(
-        new Defaults("amd64", true, true, true, true, true, 0),
+        new Defaults("amd64", true, true, true, true, true, true, 0),
         choice("", "amd64", "arm64").forNewCluster());
     assertEquals("amd64", choice("").forNewCluster().architecture());
     assertEquals("", choice("", "arm64").forNewCluster().architecture());
@@ -86,10 +86,10 @@ class OperatorUpgradeTest {
     DefaultsChoice mixed = choice("", "amd64", "arm64");
     assertEquals(Defaults.ORIGINAL, mixed.forRunningCluster(earlier, "engram:1", Set.of("amd64")));
     assertEquals(
-        new Defaults("amd64", false, false, false, false, false, 0),
+        new Defaults("amd64", false, false, false, false, false, false, 0),
         mixed.forRunningCluster(earlier, "engram:2", Set.of("amd64")));
     assertEquals(
-        new Defaults("", false, true, false, false, false, 0),
+        new Defaults("", false, true, false, false, false, false, 0),
         choice("network: {endpointServiceType: NodePort}")
             .forRunningCluster(earlier, "engram:1", Set.of("amd64")));
   }
@@ -101,9 +101,28 @@ class OperatorUpgradeTest {
     DefaultsChoice tiered = choice("size: {memory: 4Gi}, dataTiering: {size: 8Gi}");
 
     assertEquals(1194, heapMb(same, same.forRunningCluster(earlier, "engram:2", Set.of())));
-    assertEquals(1625, heapMb(same, same.forNewCluster()));
+    assertEquals(1731, heapMb(same, same.forNewCluster()));
     assertEquals(3571, heapMb(larger, larger.forRunningCluster(earlier, "engram:1", Set.of())));
     assertEquals(2560, heapMb(tiered, tiered.forNewCluster()));
+  }
+
+  @Test
+  void anEarlierClusterGetsTheLargerHeapAndLimitOnlyByChoosingItsPool() {
+    String size = "size: {memory: 4Gi}";
+    DefaultsChoice silent = choice(size);
+    Defaults kept = silent.forRunningCluster(earlier, "engram:2", Set.of());
+    assertEquals(2678, maxMemoryMb(silent, kept));
+    assertEquals(3161, maxMemoryMb(silent, silent.forNewCluster()));
+
+    DefaultsChoice opted = choice(size + ", parameters: {native-pool-size: 96mb}");
+    assertEquals(3161, maxMemoryMb(opted, opted.forRunningCluster(earlier, "engram:2", Set.of())));
+    DefaultsChoice scripts = choice(size + ", parameters: {native-pool-size: 512mb}");
+    assertEquals(3314, heapMb(scripts, scripts.forNewCluster()));
+  }
+
+  private static long maxMemoryMb(DefaultsChoice choice, Defaults defaults) {
+    Desired desired = new Desired(choice.spec(), "engram:2", List.of(), defaults);
+    return desired.capacity().memoryBytes() >> 20;
   }
 
   private static long heapMb(DefaultsChoice choice, Defaults defaults) {

@@ -22,7 +22,7 @@ class InventoryTest {
   @Test
   void anEarlierOperatorFindsNoUnknownFields() {
     Inventory inventory =
-        SampleClusters.planned("", new Defaults("arm64", true, true, true, false, false, 0));
+        SampleClusters.planned("", new Defaults("arm64", true, true, true, false, false, false, 0));
     assertEquals(inventory, Inventory.decode(inventory.encode()));
     assertEquals(-1, inventory.encode().toString().indexOf("atomicMultiKey"));
     String text = inventory.encode().getOrDefault(Inventory.KEY, "");
@@ -67,7 +67,7 @@ class InventoryTest {
             "defaults.json",
             Files.readString(Path.of("src/test/resources", file)));
     assertEquals(
-        new Defaults("amd64", false, true, true, true, strict, 1795338900123L),
+        new Defaults("amd64", false, true, true, true, strict, false, 1795338900123L),
         Inventory.decode(entries).desired().defaults());
   }
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @NullMarked
 class ExternalTrafficTest {
-  private static final Defaults CURRENT = new Defaults("", false, true, false, false, false, 0);
+  private static final Defaults CURRENT =
+      new Defaults("", false, true, false, false, false, false, 0);
   private static final String OFFICE = "allowFrom: [{ipBlock: {cidr: 192.0.2.0/24}}]";
 
   @ParameterizedTest

@@ -137,4 +137,9 @@ public enum FeatureVersion {
   public boolean supportsExtendedTransactions() {
     return isAtLeast(EXTENDED_TRANSACTIONS);
   }
+
+  /** Whether every member holds as much data as the raised {@link HeapLimits} allow. */
+  public boolean supportsRaisedLimits() {
+    return isAtLeast(EXTENDED_TRANSACTIONS);
+  }
 }

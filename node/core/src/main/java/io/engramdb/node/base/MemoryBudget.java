@@ -18,7 +18,7 @@ import java.util.function.LongUnaryOperator;
  * outlives a command with {@link #charge} or {@link #track}, at its {@link HeapCost}. A running
  * command asks {@link CommandMemory} before it allocates.
  *
- * <p>The limits are constants for any thread. Everything else belongs to the shard thread.
+ * <p>Any thread may read the limits. Everything else belongs to the shard thread.
  */
 public final class MemoryBudget {
 
@@ -100,18 +100,14 @@ public final class MemoryBudget {
 
   private static final List<Use> USES = List.of(Use.values());
 
-  /** Classes, the log's entry cache and queues, and a minimal young generation. */
-  private static final long FIXED_RESERVE_BYTES = 56L << 20;
-
-  private static final long MIN_DENSE_HEAP_BYTES = 2L << 30;
-
   /** The share of its live bytes that the arena leaves as garbage, usually and in a full heap. */
   public static final int USUAL_GARBAGE_DIVISOR = 5;
 
   public static final int DENSE_GARBAGE_DIVISOR = 16;
 
   private final long heapBytes;
-  private final boolean dense;
+  private final HeapLimits standardLimits;
+  private volatile HeapLimits limits;
   private final long capacityBytes;
   private final NativeBudget outside;
   private final PauseGuard pauseGuard;
@@ -138,11 +134,21 @@ public final class MemoryBudget {
    * @param nativeBytes what the shard may take outside the heap; see {@link NativeBudget}
    */
   public MemoryBudget(long heapBytes, boolean hasFlashTier, long nativeBytes) {
+    this(heapBytes, hasFlashTier, nativeBytes, 0);
+  }
+
+  /**
+   * A budget whose pool for sockets and Lua has a fixed size.
+   *
+   * @param poolBytes 0 for all that a flash tier leaves of {@code nativeBytes}
+   */
+  public MemoryBudget(long heapBytes, boolean hasFlashTier, long nativeBytes, long poolBytes) {
     this.heapBytes = heapBytes;
-    outside = new NativeBudget(heapBytes, hasFlashTier, nativeBytes);
+    outside = new NativeBudget(heapBytes, hasFlashTier, nativeBytes, poolBytes);
     pauseGuard = new PauseGuard(heapBytes, () -> usedBytes(Use.DATA));
-    dense = isDense(heapBytes, hasFlashTier);
-    capacityBytes = heapBytes - Math.min(FIXED_RESERVE_BYTES + heapBytes / 16, heapBytes / 8 * 3);
+    standardLimits = new HeapLimits(heapBytes, hasFlashTier);
+    limits = standardLimits;
+    capacityBytes = limits.capacityBytes();
     USES.forEach(use -> accounts.put(use, new Account()));
   }
 
@@ -151,28 +157,15 @@ public final class MemoryBudget {
     return new MemoryBudget(Runtime.getRuntime().maxMemory());
   }
 
-  /** The {@code maxmemory} that all deployment tools configure. */
-  public static long defaultMaxMemoryBytes(long heapBytes, boolean hasFlashTier) {
-    return isDense(heapBytes, hasFlashTier) ? denseDataLimitBytes(heapBytes) : heapBytes / 100 * 50;
-  }
-
-  /** A flash tier keeps memory full and turns it over, for which it needs the room. */
-  private static boolean isDense(long heapBytes, boolean hasFlashTier) {
-    return heapBytes >= MIN_DENSE_HEAP_BYTES && !hasFlashTier;
-  }
-
-  private static long denseDataLimitBytes(long heapBytes) {
-    return heapBytes / 4 * 3;
-  }
-
   // --- limits
 
-  /**
-   * Whether data may take three quarters of the heap. That leaves no room for the worst case, so
-   * the limit falls when the data need more {@linkplain #trackHeadroom headroom}.
-   */
-  public boolean isDense() {
-    return dense;
+  public HeapLimits limits() {
+    return limits;
+  }
+
+  /** Chooses between the standard and the raised {@link HeapLimits}. */
+  public void raiseLimits(boolean raised) {
+    limits = raised ? standardLimits.raise() : standardLimits;
   }
 
   public long heapBytes() {
@@ -191,34 +184,29 @@ public final class MemoryBudget {
 
   /** The largest value or request. A write holds it as request, value and effect at once. */
   public long valueLimitBytes() {
-    return heapBytes / 6;
+    return limits.valueBytes();
   }
 
-  /** The largest effective {@code maxmemory}. */
+  /**
+   * The largest effective {@code maxmemory}. It rises with the feature version, so do not keep it.
+   */
   public long dataLimitBytes() {
-    return dense ? denseDataLimitBytes(heapBytes) : worstCaseDataLimitBytes();
+    return limits.dataBytes();
   }
 
   /** The limit for data that need that much of the capacity besides their size and garbage. */
   public long dataLimitBytes(long headroomBytes) {
-    long fitting =
-        (capacityBytes - headroomBytes) / (DENSE_GARBAGE_DIVISOR + 1) * DENSE_GARBAGE_DIVISOR;
-    return Math.clamp(fitting, worstCaseDataLimitBytes(), dataLimitBytes());
+    return limits.dataBytes(headroomBytes);
   }
 
-  /** Leaves room to read the largest possible value, and for the arena's usual garbage. */
-  private long worstCaseDataLimitBytes() {
-    long footprint = capacityBytes - valueLimitBytes();
-    return Math.max(heapBytes / 2, footprint / (USUAL_GARBAGE_DIVISOR + 1) * USUAL_GARBAGE_DIVISOR);
+  /** What {@link #dataLimitBytes()} is from feature version 4. */
+  public long raisedDataLimitBytes() {
+    return standardLimits.raise().dataBytes();
   }
 
   /** How far one large write, transaction or script may take the data beyond their limit. */
   public long dataCeilingBytes() {
-    return ceilingAbove(dataLimitBytes());
-  }
-
-  private long ceilingAbove(long limitBytes) {
-    return Math.max(worstCaseDataLimitBytes() + heapBytes / 16, limitBytes + heapBytes / 32);
+    return limits.ceilingAbove(dataLimitBytes());
   }
 
   /**
@@ -226,12 +214,22 @@ public final class MemoryBudget {
    * rebuild's thread cannot reclaim memory. A dense heap has no room for clients beside that.
    */
   public long rebuildBytes() {
-    return dense ? capacityBytes - overdraftBytes() : dataCeilingBytes();
+    return limits.isDense() ? capacityBytes - overdraftBytes() : dataCeilingBytes();
   }
 
   /** What the Lua interpreter may allocate outside the heap while sockets hold little. */
   public long luaLimitBytes() {
     return outside.luaLimitBytes(0);
+  }
+
+  /** What sockets and Lua share outside the heap. */
+  public long poolBytes() {
+    return outside.poolBytes();
+  }
+
+  /** Whether a larger {@link MemorySizing#POOL_DIRECTIVE} would give scripts more memory. */
+  public boolean isPoolTight() {
+    return outside.isTight();
   }
 
   /** What a flash tier takes outside the heap. */
@@ -292,7 +290,7 @@ public final class MemoryBudget {
 
   /** {@link #dataCeilingBytes()} for the present data and a write that adds that much. */
   public long currentDataCeilingBytes(long growthBytes) {
-    return ceilingAbove(dataLimitBytes(headroom.applyAsLong(growthBytes)));
+    return limits.ceilingAbove(dataLimitBytes(headroom.applyAsLong(growthBytes)));
   }
 
   public long usedBytes(Use use) {

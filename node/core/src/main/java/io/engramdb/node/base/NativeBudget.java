@@ -21,7 +21,7 @@ public final class NativeBudget {
   private static final long MEMBER_BYTES = 24L << 20;
 
   /** A heap that nearly fills the memory limit must not disable scripts or connections. */
-  private static final long MIN_POOL_BYTES = 64L << 20;
+  public static final long MIN_POOL_BYTES = 64L << 20;
 
   /** The kernel holds about as much for a stalled socket as its direct buffers do. */
   private static final int SOCKET_COPIES = 2;
@@ -29,18 +29,29 @@ public final class NativeBudget {
   private final long heapBytes;
   private final long flashBytes;
   private final long poolBytes;
+  private final boolean fixed;
 
-  NativeBudget(long heapBytes, boolean hasFlashTier, long totalBytes) {
+  NativeBudget(long heapBytes, boolean hasFlashTier, long totalBytes, long fixedPoolBytes) {
     this.heapBytes = heapBytes;
     long halfBytes = Math.max(FlashSizing.MIN_NATIVE_BYTES, totalBytes / 2);
     flashBytes = hasFlashTier ? Math.min(FlashSizing.nativeBytes(heapBytes), halfBytes) : 0;
-    poolBytes = Math.max(MIN_POOL_BYTES, totalBytes - flashBytes);
+    fixed = fixedPoolBytes > 0;
+    long leftBytes = Math.max(MIN_POOL_BYTES, totalBytes - flashBytes);
+    poolBytes = fixed ? Math.min(fixedPoolBytes, leftBytes) : leftBytes;
   }
 
   /** What the memory limit of a process leaves to each of its members, outside the heap. */
   public static long shareOf(long limitBytes, long heapBytes, int members) {
     long fixedBytes = JVM_BYTES + heapBytes / COLLECTOR_DIVISOR + (members - 1) * MEMBER_BYTES;
     return (limitBytes - heapBytes - fixedBytes) / members;
+  }
+
+  long poolBytes() {
+    return poolBytes;
+  }
+
+  boolean isTight() {
+    return fixed && luaLimitBytes(0) < heapBytes / 2;
   }
 
   long flashBytes() {

@@ -1,6 +1,7 @@
 package io.engramdb.node.config;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.base.SlotSet;
 
 /** The directives that redis.conf does not know. */
@@ -15,6 +16,7 @@ final class EngramParameters {
     identity(t);
     timing(t);
     monitoring(t);
+    t.memory(MemorySizing.POOL_DIRECTIVE, 0, 0, 1L << 40).atStart();
     t.memory("flash-size", 0, 0, 1L << 50).atStart();
     t.text("flash-dir", "").atStart();
     t.bool("flash-spill-all", false).atStart();

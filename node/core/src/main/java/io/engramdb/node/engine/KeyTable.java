@@ -6,6 +6,8 @@ import io.engramdb.node.engine.records.KeyIndex;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.InlineEncoder;
+import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.Value;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -38,6 +40,9 @@ final class KeyTable {
   /** Estimated bytes of values and keys that are objects, without values under edit. */
   long objectBytes;
 
+  /** The part of {@link #objectBytes} in streams and module values; 0 with a flash tier. */
+  long linkedBytes;
+
   /** Null without a flash tier. */
   @Nullable ColdTable cold;
 
@@ -52,6 +57,8 @@ final class KeyTable {
     objectBytes += bytes;
     if (cold != null) {
       cold.charge(entry);
+    } else if (bytes > 0 && isLinked(entry)) {
+      linkedBytes += bytes;
     }
     return bytes;
   }
@@ -63,8 +70,15 @@ final class KeyTable {
     objectBytes -= bytes;
     if (cold != null) {
       cold.discharge(entry);
+    } else if (bytes > 0 && isLinked(entry)) {
+      linkedBytes -= bytes;
     }
     return bytes;
+  }
+
+  private static boolean isLinked(Entry entry) {
+    Object value = entry.object();
+    return value instanceof ModuleValue || value instanceof StreamValue;
   }
 
   int size() {

@@ -493,7 +493,7 @@ public final class Keyspace {
   }
 
   /** The next table is twice as large: where that would cost keys their place, it has to wait. */
-  private boolean mayGrow() {
+  boolean mayGrow() {
     return !keys.isFull() || owner.hasRoomFor(keys.indexBytes() * GROWTH);
   }
 
@@ -547,7 +547,7 @@ public final class Keyspace {
   public KeyspaceFilling fill() {
     Invariant.check(keys.size() == 0, "%d keys are there already", keys.size());
     owner.markUsed(index);
-    return new KeyspaceFilling(this, keys);
+    return new KeyspaceFilling(owner, this, keys);
   }
 
   /** Exchanges the value of a present key; its expiry stays. */

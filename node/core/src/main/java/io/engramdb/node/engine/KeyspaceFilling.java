@@ -13,6 +13,7 @@ import io.engramdb.node.engine.value.Value;
  */
 public final class KeyspaceFilling {
 
+  private final Keyspaces owner;
   private final Keyspace keyspace;
   private final KeyTable keys;
   private final Entry[] waiting = new Entry[KeyIndex.MAX_PRELOADED];
@@ -20,14 +21,15 @@ public final class KeyspaceFilling {
   private int count;
   private boolean isUnique = true;
 
-  KeyspaceFilling(Keyspace keyspace, KeyTable keys) {
+  KeyspaceFilling(Keyspaces owner, Keyspace keyspace, KeyTable keys) {
+    this.owner = owner;
     this.keyspace = keyspace;
     this.keys = keys;
   }
 
-  /** Sizes the table for that many keys before the first is added, which saves all resizing. */
+  /** Sizes the table for that many keys before the first is added, which saves resizing. */
   public void expect(long keyCount) {
-    keys.reserve(keyCount);
+    keys.reserve(owner.reservableKeys(keyCount));
   }
 
   /**
@@ -84,7 +86,7 @@ public final class KeyspaceFilling {
     for (int i = 0; i < count; i++) {
       ByteRange key = waiting[i].keyRange();
       isUnique &= keys.find(hashes[i], key.array(), key.offset(), key.length()) == null;
-      keys.add(waiting[i], true);
+      keys.add(waiting[i], keys.cold != null || keyspace.mayGrow());
     }
     count = 0;
   }

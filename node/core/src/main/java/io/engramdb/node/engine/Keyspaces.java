@@ -131,7 +131,7 @@ public final class Keyspaces {
 
   /** Adapts cleaning and the data limit to this heap. Only the budget's limits are used. */
   public void fitInto(MemoryBudget budget) {
-    denseHeap = budget.isDense() ? new DenseHeap(this, budget) : null;
+    denseHeap = budget.limits().canRaise() ? new DenseHeap(this, budget) : null;
   }
 
   /** See {@link MemoryBudget#trackHeadroom}. */
@@ -375,8 +375,17 @@ public final class Keyspaces {
 
   /** Whether the data take more memory than that, and moving values to flash cannot help. */
   public boolean exceeds(long limitBytes) {
-    long effectiveBytes = denseHeap == null ? limitBytes : denseHeap.restrict(limitBytes);
-    return usedBytes() > effectiveBytes && (tier == null || tier.isFull());
+    return usedBytes() > effectiveLimitBytes(limitBytes) && (tier == null || tier.isFull());
+  }
+
+  /** That limit, or a lower one if the data need more headroom. */
+  public long effectiveLimitBytes(long limitBytes) {
+    return denseHeap == null ? limitBytes : denseHeap.restrict(limitBytes);
+  }
+
+  /** See {@link DenseHeap#reservableKeys}. */
+  long reservableKeys(long keys) {
+    return denseHeap == null ? keys : denseHeap.reservableKeys(keys);
   }
 
   /** Estimated bytes of keys, values, tables and {@linkplain #chargeDerived derived data}. */
@@ -394,6 +403,10 @@ public final class Keyspaces {
    */
   public void chargeDerived(long bytes) {
     derivedBytes += bytes;
+  }
+
+  long derivedBytes() {
+    return derivedBytes;
   }
 
   /** As {@link #usedBytes} without derived data, as if the values on flash were in memory. */
@@ -556,6 +569,9 @@ public final class Keyspaces {
     }
     states.takeOver(other.states);
     valuesOfRedis88 = other.valuesOfRedis88;
+    if (denseHeap != null) {
+      denseHeap.measureHeadroom();
+    }
     changeCount++;
     observer.reloaded();
   }

@@ -1,5 +1,6 @@
 package io.engramdb.node.script;
 
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.command.CommandError;
 import java.lang.foreign.Arena;
 import java.util.Objects;
@@ -26,6 +27,9 @@ final class LuaLimits {
 
   static final CommandError OUT_OF_MEMORY =
       new CommandError("OOM", "Script killed because it exceeded the Lua memory limit");
+  static final CommandError OUT_OF_POOL =
+      new CommandError(
+          "OOM", OUT_OF_MEMORY.getMessage() + "; " + MemorySizing.POOL_DIRECTIVE + " raises it");
   static final CommandError INTERNAL_ERROR =
       CommandError.err("internal error, see the server's log");
 

@@ -282,7 +282,9 @@ public final class LuaRuntime implements AutoCloseable {
         run.port.failed(returned);
       }
     } catch (CommandError error) {
-      fail(run, error, reply, mark);
+      boolean forPool =
+          host.poolIsTight && LuaLimits.OUT_OF_MEMORY.equals(lua.limits().stopReason());
+      fail(run, forPool ? LuaLimits.OUT_OF_POOL : error, reply, mark);
     } catch (MemoryBudget.Exceeded e) {
       lua.limits().stop(CommandError.DOES_NOT_FIT);
       fail(run, CommandError.DOES_NOT_FIT, reply, mark);

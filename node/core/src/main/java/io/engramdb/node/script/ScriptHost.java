@@ -80,6 +80,10 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   private final int maxBytes;
   private MemoryBudget budget = MemoryBudget.ofHeap();
   private WorkerPool workers = new WorkerPool() {};
+
+  /** Whether a refusal for the memory limit should name the directive that raises it. */
+  boolean poolIsTight;
+
   private LongSupplier limitBytes = () -> budget.luaLimitBytes();
   private LongSupplier currentLimitBytes = () -> budget.luaRoomBytes(interpreterBytes());
 
@@ -104,6 +108,7 @@ public final class ScriptHost implements LongScript, AutoCloseable {
   public void start(MemoryBudget budget) {
     LuaNativeLibrary.load();
     this.budget = budget;
+    poolIsTight = budget.isPoolTight();
     budget.track(MemoryBudget.Use.LUA, this::interpreterBytes);
     budget.track(MemoryBudget.Use.CLIENTS, scripts::evaluatedBytes);
   }

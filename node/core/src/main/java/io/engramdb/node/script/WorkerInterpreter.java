@@ -44,6 +44,11 @@ public final class WorkerInterpreter implements AutoCloseable {
     client.viaEndpoint = true;
   }
 
+  /** Takes over the shard's {@link MemoryBudget#isPoolTight}. Call it before the first script. */
+  public void poolIsTight(boolean tight) {
+    host.poolIsTight = tight;
+  }
+
   /**
    * Writes the script's reply or error.
    *

@@ -2,6 +2,7 @@ package io.engramdb.node.session;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.metrics.NodeMetrics;
@@ -110,7 +111,7 @@ public final class ClientMemory {
       evict(
           () -> socketBytes > budget.socketLimitBytes(),
           session -> session.memoryShare.socketBytes,
-          "the limit of socket buffers");
+          "the limit of socket buffers (" + MemorySizing.POOL_DIRECTIVE + ")");
     }
     if (uncheckedBytes > CHECK_BYTES) {
       uncheckedBytes = 0;

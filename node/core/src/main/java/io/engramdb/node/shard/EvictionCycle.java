@@ -18,6 +18,9 @@ final class EvictionCycle {
   /** Keys that are given up between two looks at the clock. */
   private static final int EVICTED_PER_CLOCK = 16;
 
+  /** Inherited data are tolerated up to this fraction above the limit. */
+  private static final int TOLERANCE_DIVISOR = 8;
+
   /** What it needs of the shard. */
   interface Turn {
     /** Whether this node may remove keys just now. */
@@ -35,8 +38,12 @@ final class EvictionCycle {
   private final ShardScheduler scheduler;
   private final Turn turn;
 
-  /** Above this much data, eviction does not yield: large writes would outrun it. */
-  private final long urgentBytes;
+  private final MemoryBudget budget;
+
+  /**
+   * Data up to this size are not evicted, although they exceed the limit; see {@link #inheritData}.
+   */
+  private long toleratedBytes;
 
   /** It goes on behind the work that waits. */
   private boolean scheduled;
@@ -47,17 +54,37 @@ final class EvictionCycle {
       ShardScheduler scheduler,
       MemoryBudget budget,
       Turn turn) {
-    this.urgentBytes = budget.dataLimitBytes() + budget.overdraftBytes() / 8;
+    this.budget = budget;
     this.keyspaces = keyspaces;
     this.limits = limits;
     this.scheduler = scheduler;
     this.turn = turn;
   }
 
+  /**
+   * This node becomes the primary. The same keys may take more memory here than where they were
+   * written, and a restore, upgrade or failover must not evict them. New writes work the excess
+   * off.
+   */
+  void inheritData() {
+    long limitBytes = keyspaces.effectiveLimitBytes(limitBytes());
+    long excessBytes = keyspaces.usedBytes() - limitBytes;
+    boolean isSlight = excessBytes > 0 && excessBytes <= limitBytes / TOLERANCE_DIVISOR;
+    toleratedBytes = isSlight && keyspaces.tier() == null ? keyspaces.usedBytes() : 0;
+  }
+
+  /** Ends the tolerance for inherited data. */
+  void enforceLimit() {
+    toleratedBytes = 0;
+  }
+
   /** Removes what is too much, as far as it may at a stretch; before each command. */
   void makeRoom() {
     // While nothing may be given up nothing is refused for it either.
     limits.makesRoom = limits.dataStill;
+    if (toleratedBytes > 0 && !keyspaces.exceeds(limitBytes())) {
+      enforceLimit();
+    }
     if (limits.dataStill
         || limitBytes() == 0
         || keyspaces.access().policy == EvictionPolicy.NOEVICTION
@@ -66,12 +93,16 @@ final class EvictionCycle {
         || !turn.mayRemove()) {
       return;
     }
+    if (keyspaces.usedBytes() <= toleratedBytes) {
+      limits.makesRoom = true;
+      return;
+    }
     keyspaces.beginCommand(turn.begin(), ExpiryMode.PRIMARY, false);
     boolean any = evict(evictionNanos(limits.evictionTenacity));
     keyspaces.endCommand();
     turn.end();
     limits.makesRoom = any && keyspaces.exceeds(limitBytes());
-    if (limits.makesRoom) {
+    if (limits.makesRoom && isAbove(limitBytes())) {
       schedule();
     }
   }
@@ -100,17 +131,35 @@ final class EvictionCycle {
     long startNanos = scheduler.nanoTime();
     int evicted = 0;
     boolean any = true;
-    while (any && keyspaces.exceeds(urgentBytes)) {
-      any = keyspaces.evictOne();
+    // Above this much data, eviction does not yield: large writes would outrun it.
+    long urgentBytes = budget.dataLimitBytes() + budget.overdraftBytes() / 8;
+    while (any && isAbove(urgentBytes)) {
+      any = evictOne();
     }
-    while (any && evicted < EVICTED_PER_SLICE && keyspaces.exceeds(limitBytes())) {
-      any = keyspaces.evictOne();
+    while (any && evicted < EVICTED_PER_SLICE && isAbove(limitBytes())) {
+      any = evictOne();
       evicted++;
       if (evicted % EVICTED_PER_CLOCK == 0 && scheduler.nanoTime() - startNanos > limitNanos) {
         break;
       }
     }
     return any;
+  }
+
+  private boolean isAbove(long limitBytes) {
+    return keyspaces.exceeds(limitBytes)
+        && (toleratedBytes == 0 || keyspaces.usedBytes() > toleratedBytes);
+  }
+
+  /** Half of what it frees comes off the tolerance, so a write evicts twice its size meanwhile. */
+  private boolean evictOne() {
+    if (toleratedBytes == 0) {
+      return keyspaces.evictOne();
+    }
+    long beforeBytes = keyspaces.usedBytes();
+    boolean evicted = keyspaces.evictOne();
+    toleratedBytes -= Math.max(0, beforeBytes - keyspaces.usedBytes()) / 2;
+    return evicted;
   }
 
   /** How long keys are given up at a stretch: 0.5 ms by default, without end at 100. */

@@ -88,6 +88,7 @@ public final class Shard {
   private final AccessTracker tracker;
   private final WatchedKeys watched = new WatchedKeys();
   private final ShardLimits limits = new ShardLimits();
+  private final DataLimit dataLimit;
   private final EvictionCycle eviction;
   private final Lease lease;
   private final LeaseKeeper leaseKeeper;
@@ -133,6 +134,7 @@ public final class Shard {
     keyspaces = parts.keyspaces();
     memory = new CommandMemory(parts.budget());
     DataGauge.register(parts.budget(), keyspaces, this::state);
+    dataLimit = new DataLimit(keyspaces, limits, parts.budget());
     lease = new Lease(parts.leaseDurationMs());
     DirtyKeys dirty = new DirtyKeys(keyspaces.count());
     blocked = new BlockedClients(keyspaces, scheduler, new WaitHost(), parts.budget());
@@ -217,10 +219,11 @@ public final class Shard {
     return tracker.changes();
   }
 
-  /** {@code maxmemory}, or without it what the heap can hold. */
+  /** {@code maxmemory}, or what the heap holds of the present data if that is less. */
   public long dataLimitBytes() {
     long maxBytes = limits().maxMemoryBytes;
-    return maxBytes > 0 ? maxBytes : memory().budget().dataLimitBytes();
+    return keyspaces.effectiveLimitBytes(
+        maxBytes > 0 ? maxBytes : memory.budget().dataLimitBytes());
   }
 
   /** Installs the recorder of writes, or with null removes it. Only between commands. */
@@ -240,8 +243,8 @@ public final class Shard {
    * may still change the policy or be refused.
    */
   public void limitMemory(long maxBytes) {
-    limits.maxMemoryBytes = Math.min(maxBytes, memory.budget().dataLimitBytes());
-    keyspaces.limitMemory(limits.maxMemoryBytes);
+    dataLimit.configure(maxBytes);
+    eviction.enforceLimit();
     evictSoon();
   }
 
@@ -701,6 +704,7 @@ public final class Shard {
     tracker.lead(pipeline);
     leaseKeeper.beginEpoch();
     turnLimiter.promoted();
+    eviction.inheritData();
     metrics.promotions++;
     if (genesis != null) {
       pipeline.enqueueControl(Kind.GENESIS, genesis);
@@ -783,6 +787,7 @@ public final class Shard {
   public void restore(Keyspaces loaded, int checksum, long logTime, long records) {
     keyspaces.takeOver(loaded);
     keyspaces.features().set(loaded.features().current());
+    dataLimit.loaded(records);
     replay.restore(checksum, logTime, records);
   }
 

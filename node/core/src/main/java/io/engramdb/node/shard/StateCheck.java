@@ -22,11 +22,11 @@ final class StateCheck {
 
   private final Keyspaces keyspaces;
   private final ShardLimits limits;
-  private final long heapLimitBytes;
+  private final MemoryBudget budget;
   private ShardState state = ShardState.LOADING;
 
   StateCheck(Keyspaces keyspaces, ShardLimits limits, MemoryBudget budget) {
-    this.heapLimitBytes = budget.dataLimitBytes();
+    this.budget = budget;
     this.keyspaces = keyspaces;
     this.limits = limits;
   }
@@ -162,7 +162,7 @@ final class StateCheck {
   }
 
   private boolean isMemoryFull() {
-    long limitBytes = limits.maxMemoryBytes > 0 ? limits.maxMemoryBytes : heapLimitBytes;
+    long limitBytes = limits.maxMemoryBytes > 0 ? limits.maxMemoryBytes : budget.dataLimitBytes();
     return !limits.makesRoom && keyspaces.exceeds(limitBytes);
   }
 }

@@ -35,6 +35,14 @@ class NativeBudgetTest {
   }
 
   @Test
+  void aFixedPoolIsBoundedByWhatTheLimitLeaves() {
+    MemoryBudget budget = new MemoryBudget(4096 * MB, false, 480 * MB, 96 * MB);
+    assertEquals(48 * MB, budget.luaLimitBytes());
+    assertTrue(budget.isPoolTight());
+    assertEquals(480 * MB, new MemoryBudget(4096 * MB, false, 480 * MB, 512 * MB).poolBytes());
+  }
+
+  @Test
   void flashTierTakesAtMostHalf() {
     MemoryBudget budget = new MemoryBudget(4096 * MB, true, 480 * MB);
     assertEquals(240 * MB, budget.flashBytes());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.engine.value.StringValue;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class DenseHeapTest {
     for (long heap = 128 * MB; heap < 512 * GB; heap += heap / 16) {
       for (boolean flash : new boolean[] {false, true}) {
         MemoryBudget each = new MemoryBudget(heap, flash);
-        long maxMemory = MemoryBudget.defaultMaxMemoryBytes(heap, flash);
+        long maxMemory = MemorySizing.roomyMaxMemoryBytes(heap, flash);
         assertEquals(heap >= 2 * GB && !flash ? 0.75 : 0.5, (double) maxMemory / heap, 1e-6);
         assertTrue(maxMemory <= each.dataLimitBytes(heap / 9), "heap " + heap);
         // The layout of a tiered node is the one for the worst case.
@@ -53,6 +54,63 @@ class DenseHeapTest {
       }
     }
     assertEquals(1536 * MB, budget.currentDataLimitBytes());
+  }
+
+  @Test
+  void raisedLimitsAreNeverLowerAndLeaveRoomAtTheirCeiling() {
+    for (long heap = 128 * MB; heap < 512 * GB; heap += heap / 16) {
+      MemoryBudget standard = new MemoryBudget(heap);
+      MemoryBudget raised = new MemoryBudget(heap);
+      raised.raiseLimits(true);
+      long maxMemory = MemorySizing.maxMemoryBytes(heap, false);
+      assertTrue(maxMemory >= MemorySizing.roomyMaxMemoryBytes(heap, false));
+      assertTrue(maxMemory <= raised.dataLimitBytes(raised.limits().leastHeadroomBytes()));
+      if (heap >= 256 * MB) {
+        assertTrue(raised.dataCeilingBytes() / 16 * 17 < raised.capacityBytes(), "heap " + heap);
+        long floor = raised.dataLimitBytes(raised.limits().standardHeadroomBytes());
+        assertTrue(floor >= standard.dataLimitBytes(), "heap " + heap);
+      }
+      for (long headroom = 0; headroom < heap / 4; headroom += heap / 100) {
+        long fixed = headroom;
+        standard.trackHeadroom(_ -> fixed);
+        raised.trackHeadroom(_ -> fixed);
+        assertTrue(raised.currentDataLimitBytes() >= standard.currentDataLimitBytes());
+        assertTrue(raised.currentDataCeilingBytes(0) >= standard.currentDataCeilingBytes(0));
+      }
+    }
+  }
+
+  @Test
+  void linkedObjectsLowerTheRaisedLimitAtMostToTheStandardOne() {
+    budget.raiseLimits(true);
+    long raised = MemorySizing.maxMemoryBytes(2 * GB, false);
+    assertEquals(raised, limitAfterWrites());
+
+    keyspaces.chargeDerived(170 * MB);
+    assertTrue(Math.abs(raised - 40 * MB - limitAfterWrites()) <= MB);
+    keyspaces.chargeDerived(1200 * MB);
+    assertEquals(1536, limitAfterWrites() / MB);
+  }
+
+  private long limitAfterWrites() {
+    for (int i = 0; i < 40; i++) {
+      set("key", 1);
+    }
+    return budget.currentDataLimitBytes();
+  }
+
+  @Test
+  void aLoadDoesNotEnlargeAnIndexThatAFullNodeKeptCrowded() {
+    assertEquals(1_000_000, keyspaces.reservableKeys(1_000_000));
+    assertEquals(15_000_001, keyspaces.reservableKeys(30_000_000));
+
+    keyspaces.limitMemory(600_000);
+    KeyspaceFilling filling = keyspaces.database(0).fill();
+    for (int i = 0; i < 20_000; i++) {
+      filling.add(("key" + i).getBytes(US_ASCII), StringValue.ofLong(i), Entry.NO_EXPIRY);
+    }
+    assertTrue(filling.end());
+    assertEquals(2048, keyspaces.database(0).table().bucketCount());
   }
 
   @Test

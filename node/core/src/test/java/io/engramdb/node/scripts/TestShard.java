@@ -196,6 +196,14 @@ final class TestShard {
     keyspaces.access().policy = policy;
   }
 
+  /** The idle node loses its role, and wins it back. */
+  void reelect() {
+    shard.demote();
+    shard.enter(ShardState.CATCHING_UP);
+    shard.enter(ShardState.WAITING_OUT);
+    shard.lead(EPOCH + 1, null);
+  }
+
   /** The node is the primary no more. */
   void demote() {
     shard.demote();

@@ -42,7 +42,7 @@ final class MemoryLimits {
 
   /** Logs the limit that applies instead, if {@code maxmemory} is unset or too large. */
   void report(long maxMemoryBytes) {
-    long limitMb = budget.dataLimitBytes() >> 20;
+    long limitMb = budget.raisedDataLimitBytes() >> 20;
     long heapMb = budget.heapBytes() >> 20;
     if (maxMemoryBytes == 0) {
       LOG.warn(
@@ -50,7 +50,7 @@ final class MemoryLimits {
               + " MB holds",
           limitMb,
           heapMb);
-    } else if (maxMemoryBytes > budget.dataLimitBytes()) {
+    } else if (maxMemoryBytes > budget.raisedDataLimitBytes()) {
       LOG.warn(
           "maxmemory is {} MB, but a heap of {} MB holds only {} MB of data: that limit applies"
               + " instead",

@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.base.NativeBudget;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
@@ -31,6 +32,10 @@ final class NodeRuntime {
   private final int shares;
   private final long shareBytes;
   private final long nativeShareBytes;
+
+  /** The pool without a directive or a flash tier; 0 for all that the limit leaves. */
+  private final long defaultPoolBytes;
+
   private final ReplicaWatch replicas;
   private final Map<Path, Path> memberFilesByDirectory = new ConcurrentHashMap<>();
 
@@ -52,6 +57,10 @@ final class NodeRuntime {
         limitMb == null
             ? NativeBudget.UNLIMITED
             : NativeBudget.shareOf(limitMb << 20, heapBytes, shares);
+    defaultPoolBytes =
+        limitMb != null && shares == 1 && MemorySizing.leavesSmallPool(limitMb << 20, heapBytes)
+            ? MemorySizing.poolBytes(limitMb << 20)
+            : 0;
     replicas = new ReplicaWatch(nativeShareBytes);
   }
 
@@ -73,8 +82,25 @@ final class NodeRuntime {
   }
 
   /** Returns an empty ledger for a shard. Discarding it releases all of its reservations. */
-  MemoryBudget newBudget(Configuration configuration) {
-    return new MemoryBudget(shareBytes, configuration.number("flash-size") > 0, nativeShareBytes);
+  MemoryBudget newBudget(Configuration configuration) throws ConfigException {
+    boolean hasFlashTier = configuration.number("flash-size") > 0;
+    long wantedBytes = configuration.number(MemorySizing.POOL_DIRECTIVE);
+    if (wantedBytes > 0 && wantedBytes < NativeBudget.MIN_POOL_BYTES) {
+      throw new ConfigException(MemorySizing.POOL_DIRECTIVE + " must be 0 or at least 64mb");
+    }
+    long poolBytes = wantedBytes > 0 || hasFlashTier ? wantedBytes : defaultPoolBytes;
+    MemoryBudget budget = new MemoryBudget(shareBytes, hasFlashTier, nativeShareBytes, poolBytes);
+    if (budget.poolBytes() < wantedBytes) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "%s is %d MB, but the memory limit leaves only %d MB beside the heap; set a smaller"
+                  + " heap",
+              MemorySizing.POOL_DIRECTIVE,
+              wantedBytes >> 20,
+              budget.poolBytes() >> 20));
+    }
+    return budget;
   }
 
   /** Checks that a member can run beside the others, and reserves its directory. */

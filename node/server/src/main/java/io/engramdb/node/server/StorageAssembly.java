@@ -137,6 +137,8 @@ record StorageAssembly(
             ? new Keyspaces(DatabaseSlots.COUNT, SlotHash::slotOf)
             : new Keyspaces((int) context.configuration().number("databases"), null);
     empty.fitInto(context.budget());
+    // A load then grows its index no further than the running shard would.
+    empty.limitMemory(context.configuration().number("maxmemory"));
     empty.enableOverflow(overflow);
     return context.features().attach(empty);
   }

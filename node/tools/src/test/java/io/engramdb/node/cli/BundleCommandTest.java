@@ -61,7 +61,7 @@ class BundleCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 1610612736", "0mb, 1610612736", "4gb, 1073741800"})
+  @CsvSource({"0, 1792016384", "0mb, 1792016384", "4gb, 1073741800"})
   void aFlashTierLeavesLessOfTheHeapToData(String flashSize, String maxMemory) throws Exception {
     succeed(HOSTS + "--heap 2g --set flash-size=" + flashSize);
     assertEquals(List.of(maxMemory), values("db1", "maxmemory"));
@@ -153,7 +153,6 @@ class BundleCommandTest {
     "10.0.0.256=c, not a host",
     "db3=c db4=c, no shard",
     "db3=c --shards 2 --endpoint-port 6380, overlap",
-    "db3=c --shards 32, below 32g",
     "db3=c --set LOG-CREATE=yes, the bundle sets it",
     "db3=c --set election-timeout-min-ms=900, must be less"
   })

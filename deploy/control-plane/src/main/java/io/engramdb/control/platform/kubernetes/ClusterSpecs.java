@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.engramdb.control.model.Cluster;
 import io.engramdb.control.model.SubnetGroup;
 import io.engramdb.control.store.Table;
-import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.restore.RestoreRequest;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.inventory.Defaults;
@@ -46,7 +46,7 @@ record ClusterSpecs(
     spec.withObject("/tls").put("enabled", cluster.site().tls());
     spec.withObject("/pod/annotations").put(ID_ANNOTATION, cluster.id());
     writeLayout(spec, template, cluster);
-    writeSize(spec, template, cluster.shape());
+    writeSize(spec, template, cluster.shape(), true);
     if (cluster.site().dataKeyFile() != null) {
       encrypted(spec);
     }
@@ -88,7 +88,7 @@ record ClusterSpecs(
     NodeSize size = size(current, defaults);
     Cluster.Shape shape = cluster.shape();
     if (size.heapBytes() != shape.heapBytes() || size.flashBytes() != shape.flashBytes()) {
-      writeSize(spec, current, shape);
+      writeSize(spec, current, shape, defaults.denseHeap());
     }
     return spec;
   }
@@ -120,14 +120,15 @@ record ClusterSpecs(
     return current.backup() == null && shape.retentionDays() > 0;
   }
 
-  private void writeSize(ObjectNode spec, ClusterSpec current, Cluster.Shape shape) {
+  private void writeSize(ObjectNode spec, ClusterSpec current, Cluster.Shape shape, boolean dense) {
     long heap = shape.heapBytes();
-    long data = MemoryBudget.defaultMaxMemoryBytes(heap, shape.isTiered());
+    long data = MemorySizing.maxMemoryBytes(heap, shape.isTiered());
     long storage = STORAGE_FACTOR * (data + shape.flashBytes());
+    long memory = NodeSize.memoryFor(heap, dense && !shape.isTiered() && !choosesPool(current));
     String minimum = settings.template().spec().size().storage();
     spec.withObject("/size")
         .put("heap", quantity(heap))
-        .put("memory", Math.ceilDiv(NodeSize.memoryFor(heap), 1 << 20) + "Mi")
+        .put("memory", Math.ceilDiv(memory, 1 << 20) + "Mi")
         .put(
             "storage",
             storage > new Quantity(minimum).getNumericalAmount().longValue()
@@ -143,6 +144,10 @@ record ClusterSpecs(
     } else {
       spec.putNull("dataTiering");
     }
+  }
+
+  private static boolean choosesPool(ClusterSpec spec) {
+    return spec.parameters().containsKey(MemorySizing.POOL_DIRECTIVE);
   }
 
   private static String quantity(long bytes) {

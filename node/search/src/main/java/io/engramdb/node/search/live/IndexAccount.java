@@ -1,6 +1,5 @@
 package io.engramdb.node.search.live;
 
-import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.search.model.Content;
 import org.jspecify.annotations.Nullable;
 
@@ -121,8 +120,6 @@ final class IndexAccount {
 
   /** How far all data exceed what the heap can hold for long; negative while there is room. */
   long excessBytes() {
-    MemoryBudget memory = context.memory();
-    long headroomBytes = memory.dataLimitBytes() - memory.currentDataLimitBytes();
-    return context.keyspaces().usedBytes() - (memory.dataCeilingBytes() - headroomBytes);
+    return context.keyspaces().usedBytes() - context.memory().currentDataCeilingBytes(0);
   }
 }

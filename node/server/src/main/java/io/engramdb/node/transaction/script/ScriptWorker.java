@@ -26,10 +26,11 @@ final class ScriptWorker {
   private final ReplyWriters writers;
   private volatile CompletableFuture<Runnable> next = new CompletableFuture<>();
 
-  ScriptWorker(Host host, long luaLimitBytes) {
+  ScriptWorker(Host host, long luaLimitBytes, boolean poolIsTight) {
     this.host = host;
     writers = host.writers().another();
     interpreter = new WorkerInterpreter(host.workers()::nanoTime, host.limitBytes(), luaLimitBytes);
+    interpreter.poolIsTight(poolIsTight);
   }
 
   void start() {

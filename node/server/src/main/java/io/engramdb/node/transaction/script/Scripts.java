@@ -145,7 +145,8 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
     if (workers.size() == MAX_WORKERS) {
       return null;
     }
-    ScriptWorker worker = new ScriptWorker(host, budget.luaLimitBytes() / MAX_WORKERS);
+    ScriptWorker worker =
+        new ScriptWorker(host, budget.luaLimitBytes() / MAX_WORKERS, budget.isPoolTight());
     workers.add(worker);
     worker.start();
     if (stopped) {

@@ -3,7 +3,7 @@ package io.engramdb.node.orchestration.local;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.base.DataCapacity;
-import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.MemberSetting;
@@ -172,7 +172,6 @@ public final class MemberConfig {
   }
 
   static long dataShare(ClusterSettings settings) {
-    return MemoryBudget.defaultMaxMemoryBytes(
-        HeapSize.bytes(settings.heap()), settings.flashBytes() > 0);
+    return MemorySizing.maxMemoryBytes(HeapSize.bytes(settings.heap()), settings.flashBytes() > 0);
   }
 }

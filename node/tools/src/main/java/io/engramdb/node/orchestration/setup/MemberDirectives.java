@@ -1,6 +1,6 @@
 package io.engramdb.node.orchestration.setup;
 
-import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.MemorySizing;
 import io.engramdb.node.base.Sha256;
 import io.engramdb.node.config.ConfigWords;
 import io.engramdb.node.config.MemberSetting;
@@ -19,7 +19,7 @@ public final class MemberDirectives {
 
   /** Sets the {@code maxmemory} that suits a heap. */
   public MemberDirectives maxMemory(long heapBytes, boolean hasFlashTier) {
-    return set("maxmemory", MemoryBudget.defaultMaxMemoryBytes(heapBytes, hasFlashTier));
+    return set("maxmemory", MemorySizing.maxMemoryBytes(heapBytes, hasFlashTier));
   }
 
   public MemberDirectives identity(

@@ -134,7 +134,7 @@ class ClusterDirectoryTest {
           assertEquals(member.port(), configuration.number("tls-port"));
           assertEquals(0, configuration.number("port"));
           assertEquals(9121 + member.port() - 7000, configuration.number("metrics-port"));
-          assertEquals((512L << 20) / 100 * 50, configuration.number("maxmemory"));
+          assertEquals(376L << 20, configuration.number("maxmemory"));
         }
       }
     }
