@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
@@ -28,7 +29,8 @@ final class ArrayValue extends ModuleValue {
       new ModuleType(ModuleType.ARRAY, 0, FeatureVersion.CLOCK_STEPS, ArrayValue::load);
 
   /** This object and its {@link Elements}. */
-  private static final int OBJECT_BYTES = 64;
+  private static final int OBJECT_BYTES =
+      64 + ReferenceWidth.widening(ArrayValue.class, Elements.class);
 
   /** What a command takes for an index, and for the framing of two words. */
   private static final int PAIR_BYTES = 48;

@@ -1,5 +1,6 @@
 package io.engramdb.node.array;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.HeapSize;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ final class Node {
   static final int DIGIT_BITS = 6;
   static final int SLOTS = 1 << DIGIT_BITS;
 
-  private static final int OBJECT_BYTES = 32;
+  private static final int OBJECT_BYTES = 32 + ReferenceWidth.widening(Node.class);
 
   /** The first index that the node covers. */
   final long base;

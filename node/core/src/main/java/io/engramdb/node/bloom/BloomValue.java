@@ -1,5 +1,6 @@
 package io.engramdb.node.bloom;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
@@ -24,7 +25,8 @@ final class BloomValue extends ModuleValue implements Lendable {
   static final long MAX_BYTES = SketchLimits.MAX_BYTES;
 
   /** This object, its scheme and its list. */
-  static final int OVERHEAD_BYTES = 144;
+  static final int OVERHEAD_BYTES =
+      144 + ReferenceWidth.widening(BloomValue.class, ArrayList.class);
 
   final Scheme scheme;
   private final List<Filter> filters = new ArrayList<>(1);

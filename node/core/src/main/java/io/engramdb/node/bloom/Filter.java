@@ -1,5 +1,6 @@
 package io.engramdb.node.bloom;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.ValueLoan;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** One fixed-size Bloom filter of a chain. */
 final class Filter {
   /** This object, its shape and its place in the chain's list. */
-  static final int OVERHEAD_BYTES = 96;
+  static final int OVERHEAD_BYTES = 96 + ReferenceWidth.widening(Filter.class);
 
   final Shape shape;
   final byte[] bitmap;

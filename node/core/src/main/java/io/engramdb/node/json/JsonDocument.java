@@ -2,6 +2,7 @@ package io.engramdb.node.json;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
@@ -25,7 +26,7 @@ public final class JsonDocument extends ModuleValue {
   public static final ModuleType TYPE =
       new ModuleType("ReJSON-RL", JsonRdb.TEXT, FeatureVersion.EXTENSIONS, JsonRdb::load);
 
-  private static final int OBJECT_BYTES = 16;
+  private static final int OBJECT_BYTES = 16 + ReferenceWidth.widening(JsonDocument.class);
   private static final int CACHE_LINE_BYTES = 64;
 
   /** The bare array of a small document, which saves an object and a cache miss; else a Json. */

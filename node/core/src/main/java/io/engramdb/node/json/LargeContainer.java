@@ -1,12 +1,13 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An array or object whose items are found and changed in logarithmic time. */
 final class LargeContainer extends Json {
-  private static final int OBJECT_BYTES = 24;
+  private static final int OBJECT_BYTES = 24 + ReferenceWidth.widening(LargeContainer.class);
 
   final Rope rope;
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.HeapSize;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * before it, so appending copies at most one short piece.
  */
 final class LargeString extends Json {
-  private static final int OBJECT_BYTES = 40;
+  private static final int OBJECT_BYTES = 40 + ReferenceWidth.widening(LargeString.class);
 
   /** Well below a region of the collector, so that none of it is wasted. */
   private static final int PIECE_BYTES = 32 << 10;

@@ -1,5 +1,6 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.HeapSize;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +13,7 @@ import java.util.Objects;
  * leaves the old index valid.
  */
 final class NameIndex {
-  private static final int OBJECT_BYTES = 32;
+  private static final int OBJECT_BYTES = 32 + ReferenceWidth.widening(NameIndex.class);
 
   /** A bucket has 2^6 entries when all slots are in use. */
   private static final int BUCKET_BITS = 6;

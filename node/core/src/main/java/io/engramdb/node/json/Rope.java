@@ -1,5 +1,6 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.HeapSize;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * so that the {@link NameIndex} stays valid for the others.
  */
 abstract sealed class Rope {
-  static final int OBJECT_BYTES = 40;
+  static final int OBJECT_BYTES = 40 + ReferenceWidth.widening(Single.class);
 
   final int slots;
 
@@ -32,7 +33,7 @@ abstract sealed class Rope {
 
   /** A leaf with the text of small items, each followed by a comma. A hole is a comma alone. */
   static final class Run extends Rope {
-    private static final int RUN_BYTES = 32;
+    private static final int RUN_BYTES = 32 + ReferenceWidth.widening(Run.class);
 
     final byte[] bytes;
 
@@ -84,7 +85,7 @@ abstract sealed class Rope {
 
   /** An inner node. All leaves have the same depth. */
   static final class Branch extends Rope {
-    private static final int BRANCH_BYTES = 32;
+    private static final int BRANCH_BYTES = 32 + ReferenceWidth.widening(Branch.class);
 
     final Rope[] children;
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.timeseries;
 
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ final class BlockTree {
   static final BlockTree EMPTY = new BlockTree(new long[0], new Object[0]);
 
   /** A block's share of the nodes, which are at least half full unless blocks were removed. */
-  static final int BYTES_PER_BLOCK = 16;
+  static final int BYTES_PER_BLOCK = 16 + 2 * ReferenceWidth.EXTRA_BYTES;
 
   private static final int MAX_CHILDREN = 32;
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.timeseries;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.value.HeapSize;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Labels {
   static final Labels NONE = new Labels(new byte[0]);
 
-  private static final int OBJECT_BYTES = 16;
+  private static final int OBJECT_BYTES = 16 + ReferenceWidth.widening(Labels.class);
 
   final byte[] packed;
 

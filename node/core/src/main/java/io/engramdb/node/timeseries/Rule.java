@@ -1,5 +1,6 @@
 package io.engramdb.node.timeseries;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.HeapSize;
 import java.util.List;
 
@@ -11,7 +12,8 @@ final class Rule {
   /** The rules of one source. Each sample visits all of them. */
   static final int MAX_RULES = 1024;
 
-  private static final int OBJECT_BYTES = 72 + Accumulator.OBJECT_BYTES;
+  private static final int OBJECT_BYTES =
+      72 + Accumulator.OBJECT_BYTES + ReferenceWidth.widening(Rule.class);
 
   final byte[] destination;
   final Aggregator aggregator;

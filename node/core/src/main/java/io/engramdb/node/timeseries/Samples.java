@@ -1,5 +1,6 @@
 package io.engramdb.node.timeseries;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
@@ -17,7 +18,7 @@ final class Samples {
   /** Stands for the timestamp of a sample that does not exist. */
   static final long NONE = -1;
 
-  private static final int OBJECT_BYTES = 80;
+  private static final int OBJECT_BYTES = 80 + ReferenceWidth.widening(Samples.class);
   private static final int MAX_HEAD = 32;
 
   /** A smaller head grows in steps of two, because many series stay that short. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.timeseries;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.engine.Keyspace;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * block may still hold some.
  */
 final class Series extends ModuleValue implements LinkedValue {
-  private static final int OBJECT_BYTES = 32;
+  private static final int OBJECT_BYTES = 32 + ReferenceWidth.widening(Series.class);
   private static final byte[] NO_KEY = {};
 
   /** Set by the database's {@link SeriesIndex}. */

@@ -1,6 +1,7 @@
 package io.engramdb.node.timeseries;
 
 import io.engramdb.node.base.LogText;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.LinkedValue;
 import io.engramdb.node.engine.ValueIndex;
 import io.engramdb.node.engine.dict.ByteHash;
@@ -25,9 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SeriesIndex implements ValueIndex {
   // Without their keys. The first two include a bucket of their table.
-  private static final int MEMBER_BYTES = 38;
-  private static final int TERM_BYTES = 38;
-  private static final int POSTING_BYTES = 32;
+  private static final int MEMBER_BYTES =
+      38 + ReferenceWidth.widening(Member.class) + ReferenceWidth.EXTRA_BYTES * 3 / 2;
+  private static final int TERM_BYTES =
+      38 + ReferenceWidth.widening(Term.class) + ReferenceWidth.EXTRA_BYTES * 3 / 2;
+  private static final int POSTING_BYTES = 32 + ReferenceWidth.widening(Posting.class);
 
   /** Visiting a posting, which is probably not in a cache. */
   private static final int STEPS_PER_POSTING = 8;

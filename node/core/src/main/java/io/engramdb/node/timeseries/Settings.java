@@ -1,5 +1,6 @@
 package io.engramdb.node.timeseries;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.value.SeriesDefaults;
@@ -24,7 +25,7 @@ record Settings(
   /** The defaults of replay, which must not depend on the configuration. */
   static final Settings STANDARD = of(SeriesDefaults.STANDARD);
 
-  static final int OBJECT_BYTES = 48;
+  static final int OBJECT_BYTES = 48 + ReferenceWidth.widening(Settings.class);
 
   static Settings of(SeriesDefaults defaults) {
     return new Settings(

@@ -29,7 +29,7 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 
 /** What is accounted for data is what they take on the heap, as the virtual machine counts it. */
-class MemoryAccountTest {
+public class MemoryAccountTest {
 
   /** A class of the histogram: number, instances, bytes, name. */
   private static final Pattern LINE =
@@ -55,7 +55,7 @@ class MemoryAccountTest {
    * Bytes of all objects that are alive. What fills the rest of the collector's regions behind
    * large arrays is none of them.
    */
-  private static long liveBytes() {
+  public static long liveBytes() {
     try {
       Object text =
           ManagementFactory.getPlatformMBeanServer()

@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.dict;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Dictionary<N extends DictNode> {
 
   /** Heap bytes of a dictionary without its tables. */
-  public static final int OBJECT_BYTES = 40;
+  public static final int OBJECT_BYTES = 40 + ReferenceWidth.widening(Dictionary.class);
 
   private static final int INITIAL_BUCKETS = 4;
   private static final int MAX_BUCKETS = 1 << 30;

@@ -1,5 +1,7 @@
 package io.engramdb.node.engine.records;
 
+import io.engramdb.node.base.ReferenceWidth;
+import io.engramdb.node.engine.value.HeapSize;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +14,8 @@ final class ObjectPool {
   private static final int PAGE_BITS = 9;
   private static final int PAGE_OBJECTS = 1 << PAGE_BITS;
 
-  /** Heap bytes of a page, with four bytes a reference. */
-  private static final long PAGE_BYTES = 16 + 4L * PAGE_OBJECTS;
+  private static final long PAGE_BYTES = HeapSize.ofReferences(PAGE_OBJECTS);
+  private static final long FREE_PAGE_BYTES = HeapSize.ofArray(Integer.BYTES * PAGE_OBJECTS);
 
   private @Nullable Object[][] pages = {};
 
@@ -83,6 +85,8 @@ final class ObjectPool {
   long sizeBytes() {
     int pagesUsed = used + PAGE_OBJECTS - 1 >>> PAGE_BITS;
     int pagesFree = freeCount + PAGE_OBJECTS - 1 >>> PAGE_BITS;
-    return (pagesUsed + pagesFree) * PAGE_BYTES + 4L * (pages.length + free.length);
+    return pagesUsed * PAGE_BYTES
+        + pagesFree * FREE_PAGE_BYTES
+        + (long) ReferenceWidth.BYTES * (pages.length + free.length);
   }
 }

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.value;
 
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkRow {
 
-  private static final int OBJECT_BYTES = 24;
+  private static final int OBJECT_BYTES = 24 + ReferenceWidth.widening(ChunkRow.class);
 
   /** Rows up to this length do not shrink. */
   private static final int SMALL_LENGTH = 16;

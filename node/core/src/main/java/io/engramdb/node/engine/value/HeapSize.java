@@ -1,8 +1,9 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.ReferenceWidth;
 
-/** What objects weigh on the heap, with compact object headers and compressed references. */
+/** What objects weigh on the heap, with compact object headers. */
 public final class HeapSize {
 
   /** Header of an object, bytes. */
@@ -17,7 +18,7 @@ public final class HeapSize {
 
   /** Bytes of an array of that many references. */
   public static long ofReferences(long length) {
-    return HeapCost.ofTable(4L * length);
+    return HeapCost.ofTable(ReferenceWidth.BYTES * length);
   }
 
   /** Bytes of an array of that many longs. */

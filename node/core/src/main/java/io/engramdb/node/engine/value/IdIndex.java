@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -21,7 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class IdIndex<T extends IdIndex.Keyed> implements Iterable<T> {
 
   /** Bytes that an object costs here, half-full leaves included. */
-  static final int BYTES_PER_ITEM = 8;
+  static final int BYTES_PER_ITEM = 2 * ReferenceWidth.BYTES;
+
+  /** What wide references add to an index with one small leaf. */
+  static final int WIDENING_BYTES =
+      ReferenceWidth.widening(IdIndex.class, ArrayList.class, Leaf.class)
+          + 12 * ReferenceWidth.EXTRA_BYTES;
 
   private static final int LEAF_ITEMS = 128;
 

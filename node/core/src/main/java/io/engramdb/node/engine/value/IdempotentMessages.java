@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.engine.dict.DictNode;
 import io.engramdb.node.engine.dict.Dictionary;
@@ -29,9 +30,11 @@ public final class IdempotentMessages {
   /** How many messages of a producer can be remembered at most. */
   public static final int MAX_MESSAGES = 10_000;
 
-  private static final int OWN_BYTES = 56 + Dictionary.OBJECT_BYTES;
-  private static final int PRODUCER_BYTES = 40 + Dictionary.OBJECT_BYTES;
-  private static final int MESSAGE_BYTES = 40;
+  private static final int OWN_BYTES =
+      56 + Dictionary.OBJECT_BYTES + ReferenceWidth.widening(IdempotentMessages.class);
+  private static final int PRODUCER_BYTES =
+      40 + Dictionary.OBJECT_BYTES + ReferenceWidth.widening(Producer.class);
+  private static final int MESSAGE_BYTES = 40 + ReferenceWidth.widening(Message.class);
 
   /** A message; the key is its idempotent id. */
   private static final class Message extends DictNode {

@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListValue extends Value implements Lendable {
 
-  private static final int OWN_BYTES = 40;
+  private static final int OWN_BYTES = 40 + ReferenceWidth.widening(ListValue.class);
 
   /** What the format may take beyond an element's bytes; a chunk is closed that much earlier. */
   private static final int ENTRY_OVERHEAD_BYTES = 8;

@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.Arrays;
 
 /**
@@ -24,7 +25,7 @@ final class Listpack {
   /** Elements that could make it larger go elsewhere. */
   static final int MAX_BYTES = 1 << 30;
 
-  private static final int OBJECT_BYTES = 24;
+  private static final int OBJECT_BYTES = 24 + ReferenceWidth.widening(Listpack.class);
 
   private static final int TEXT_6 = 0x80;
   private static final int INTEGER_13 = 0xC0;

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.value;
 
+import io.engramdb.node.base.ReferenceWidth;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class PendingEntry extends IdIndex.Keyed {
 
   /** Heap bytes with its place in one index; a second one is that of its consumer. */
-  static final int SIZE_BYTES = 48 + 2 * IdIndex.BYTES_PER_ITEM;
+  static final int SIZE_BYTES =
+      48 + 2 * IdIndex.BYTES_PER_ITEM + ReferenceWidth.widening(PendingEntry.class);
 
   @Nullable StreamConsumer consumer;
 
@@ -25,7 +27,7 @@ public final class PendingEntry extends IdIndex.Keyed {
   static final class Turn extends IdIndex.Keyed {
 
     /** Heap bytes with its place in an index. */
-    static final int SIZE_BYTES = 32 + IdIndex.BYTES_PER_ITEM;
+    static final int SIZE_BYTES = 32 + IdIndex.BYTES_PER_ITEM + ReferenceWidth.widening(Turn.class);
 
     final PendingEntry entry;
 

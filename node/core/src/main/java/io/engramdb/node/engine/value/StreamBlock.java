@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.List;
 
 /**
@@ -14,7 +15,7 @@ import java.util.List;
  */
 final class StreamBlock extends IdIndex.Keyed {
 
-  private static final int OBJECT_BYTES = 32;
+  private static final int OBJECT_BYTES = 32 + ReferenceWidth.widening(StreamBlock.class);
   private static final long DELETED = 1;
   private static final long SAME_FIELDS = 2;
 

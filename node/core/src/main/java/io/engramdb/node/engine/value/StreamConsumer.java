@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.ReferenceWidth;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamConsumer {
 
-  static final int OWN_BYTES = 160;
+  static final int OWN_BYTES =
+      160 + ReferenceWidth.widening(StreamConsumer.class) + IdIndex.WIDENING_BYTES;
 
   private final Bytes name;
   final IdIndex<PendingEntry> pending = new IdIndex<>();

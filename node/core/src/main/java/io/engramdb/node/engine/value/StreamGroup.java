@@ -2,6 +2,7 @@ package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,7 +19,8 @@ public final class StreamGroup {
   /** {@link #entriesRead} is not known. */
   public static final long UNKNOWN = -1;
 
-  private static final int OWN_BYTES = 200;
+  private static final int OWN_BYTES =
+      256 + ReferenceWidth.widening(StreamGroup.class, TreeMap.class) + IdIndex.WIDENING_BYTES;
 
   private final Bytes name;
   private final StreamValue stream;

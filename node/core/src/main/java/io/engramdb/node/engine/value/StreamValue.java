@@ -2,6 +2,7 @@ package io.engramdb.node.engine.value;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -32,7 +33,8 @@ public final class StreamValue extends Value implements Lendable {
   private static final long ORDINARY_PENDING = 1 << 18;
   private static final long PENDING_SERIALIZING_BYTES = 128;
 
-  private static final int OWN_BYTES = 304;
+  private static final int OWN_BYTES =
+      304 + ReferenceWidth.widening(StreamValue.class, TreeMap.class) + IdIndex.WIDENING_BYTES;
 
   /** Updating {@link #radixTreeNodes} for one block costs as much as counting this many. */
   private static final int COUNTED_BLOCKS_PER_UPDATE = 16;

@@ -3,6 +3,7 @@ package io.engramdb.node.sketch.countmin;
 import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.Lendable;
@@ -22,7 +23,7 @@ final class CountMinValue extends ModuleValue implements Lendable {
       new ModuleType("CMSk-TYPE", 0, Sketches.REQUIRED_VERSION, CountMinValue::load);
 
   /** This object and its grid. */
-  private static final int OVERHEAD_BYTES = 48;
+  private static final int OVERHEAD_BYTES = 48 + ReferenceWidth.widening(CountMinValue.class);
 
   final Grid grid;
   private final byte[] counters;

@@ -3,6 +3,7 @@ package io.engramdb.node.sketch.cuckoo;
 import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.engine.value.Lendable;
@@ -31,7 +32,7 @@ final class CuckooValue extends ModuleValue implements Lendable {
   static final int TABLE_BYTES = 64;
 
   /** This object, its shape and its list. */
-  private static final int OVERHEAD_BYTES = 112;
+  private static final int OVERHEAD_BYTES = 112 + ReferenceWidth.widening(CuckooValue.class);
 
   /** A deletion skips a longer compaction. Replay does the same, so this must never change. */
   private static final long MAX_AUTOMATIC_STEPS = 1L << 28;

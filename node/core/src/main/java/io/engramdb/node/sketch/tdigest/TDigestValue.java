@@ -5,6 +5,7 @@ import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.Lendable;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
@@ -30,7 +31,7 @@ final class TDigestValue extends ModuleValue implements Lendable {
   static final int MAX_COMPRESSION = 4_000_000;
 
   /** This object, its list and the headers of the arrays. */
-  private static final int OVERHEAD_BYTES = 112;
+  private static final int OVERHEAD_BYTES = 112 + ReferenceWidth.widening(TDigestValue.class);
 
   /** Each of the two doubles follows a tag. */
   private static final int SAVED_CENTROID_BYTES = 18;

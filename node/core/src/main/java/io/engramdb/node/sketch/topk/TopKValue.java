@@ -5,6 +5,7 @@ import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
 import io.engramdb.node.base.MurmurHash;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.value.HeapSize;
@@ -34,7 +35,8 @@ final class TopKValue extends ModuleValue implements Lendable {
   private static final int FINGERPRINT_SEED = 1919;
 
   /** This object, its grid, and its heap's object and array headers. */
-  private static final int OVERHEAD_BYTES = 144;
+  private static final int OVERHEAD_BYTES =
+      144 + ReferenceWidth.widening(TopKValue.class, Leaders.class);
 
   final Grid grid;
   final double decay;

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.columns;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.engine.value.HeapSize;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -75,7 +76,7 @@ final class Pages<P> {
   long heapBytes() {
     return OBJECT_BYTES
         + pageCount * pageBytes
-        + HeapCost.ofTable((long) Integer.BYTES * pages.length)
+        + HeapSize.ofReferences(pages.length)
         + HeapCost.ofTable((long) Short.BYTES * pages.length);
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.index;
 
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.search.columns.ImageReader;
 import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.Saveable;
@@ -10,8 +11,8 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** A bitmap that knows its size and its memory in constant time, and shrinks. */
 final class IdSet implements Saveable {
-  private static final int EMPTY_BYTES = 112;
-  private static final int CONTAINER_BYTES = 40;
+  private static final int EMPTY_BYTES = 112 + 6 * ReferenceWidth.EXTRA_BYTES;
+  private static final int CONTAINER_BYTES = 40 + 2 * ReferenceWidth.EXTRA_BYTES;
 
   /** The memory is measured again when this fraction of the size has changed. */
   private static final int MEASURE_FRACTION = 16;

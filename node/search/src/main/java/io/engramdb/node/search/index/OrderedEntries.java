@@ -1,6 +1,8 @@
 package io.engramdb.node.search.index;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.ReferenceWidth;
+import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.search.columns.ImageReader;
 import io.engramdb.node.search.columns.ImageWriter;
 import io.engramdb.node.search.columns.Saveable;
@@ -28,7 +30,7 @@ final class OrderedEntries implements Saveable {
   /** Neighbouring leaves merge when they hold no more than this together. */
   private static final int MERGE_ENTRIES = MAX_ENTRIES / 2;
 
-  private static final int OBJECT_BYTES = 32;
+  private static final int OBJECT_BYTES = 32 + ReferenceWidth.widening(Leaf.class);
 
   // There is always a leaf, and only a sole leaf can be empty.
   private Leaf[] leaves = {new Leaf()};
@@ -207,7 +209,7 @@ final class OrderedEntries implements Saveable {
   long heapBytes() {
     return OBJECT_BYTES
         + leafBytes
-        + HeapCost.ofTable((long) Integer.BYTES * leaves.length)
+        + HeapSize.ofReferences(leaves.length)
         + HeapCost.ofTable((long) Long.BYTES * leaves.length);
   }
 

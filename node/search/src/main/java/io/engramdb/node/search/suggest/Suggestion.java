@@ -2,6 +2,7 @@ package io.engramdb.node.search.suggest;
 
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.search.text.CaseFolding;
 import java.util.Arrays;
 
@@ -10,7 +11,8 @@ final class Suggestion extends Subtree {
   static final byte[] NO_PAYLOAD = {};
 
   /** This object and its share of the tree, raised to the size of its three saved items. */
-  static final int OVERHEAD_BYTES = 84;
+  static final int OVERHEAD_BYTES =
+      84 + ReferenceWidth.widening(Suggestion.class) + 2 * ReferenceWidth.EXTRA_BYTES;
 
   final byte[] text;
 

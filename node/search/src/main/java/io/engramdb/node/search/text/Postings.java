@@ -1,6 +1,8 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.ReferenceWidth;
+import io.engramdb.node.engine.value.HeapSize;
 import io.engramdb.node.search.columns.ImageReader;
 import io.engramdb.node.search.columns.ImageWriter;
 import java.io.IOException;
@@ -95,7 +97,11 @@ class Postings {
     if (directory == null) {
       return single.length == 0 ? 0 : HeapCost.ofTable(single.length);
     }
-    return 32 + 2 * HeapCost.ofTable(4L * directory.blocks.length) + directory.blockBytes;
+    return 32
+        + ReferenceWidth.EXTRA_BYTES * 2L
+        + HeapSize.ofReferences(directory.blocks.length)
+        + HeapCost.ofTable(4L * directory.blocks.length)
+        + directory.blockBytes;
   }
 
   /** Adds a document that is not in the list. */

@@ -1,6 +1,6 @@
 package io.engramdb.node.search.text;
 
-import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.engine.value.HeapSize;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class SlotTable<T> {
   static final int PAGE_BITS = 9;
   static final int PAGE_SIZE = 1 << PAGE_BITS;
-  private static final long PAGE_BYTES = HeapCost.ofTable(4L * PAGE_SIZE);
+  private static final long PAGE_BYTES = HeapSize.ofReferences(PAGE_SIZE);
 
   private @Nullable Object[] @Nullable [] pages = new Object[0][];
   private int[] counts = new int[0];

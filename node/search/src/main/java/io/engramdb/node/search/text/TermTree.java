@@ -1,6 +1,7 @@
 package io.engramdb.node.search.text;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.engine.value.HeapSize;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -14,7 +15,7 @@ final class TermTree {
   private static final int FANOUT = 64;
   private static final int PREFIX_BYTES = 7;
   private static final long NODE_BYTES =
-      24 + HeapCost.ofTable(8L * FANOUT) + HeapCost.ofTable(4L * FANOUT);
+      24 + HeapCost.ofTable(8L * FANOUT) + HeapSize.ofReferences(FANOUT);
 
   private @Nullable Node root;
   private long nodeCount;

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.vector;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.search.columns.IntColumn;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,7 +32,7 @@ final class Nodes {
   static final byte SAVED = 4;
 
   /** A slot in a page, and a share of the hash table. */
-  static final int SLOT_BYTES = 27;
+  static final int SLOT_BYTES = 27 + 3 * ReferenceWidth.EXTRA_BYTES;
 
   private static final int STATE_MASK = 7;
 
@@ -41,7 +42,7 @@ final class Nodes {
   private static final int SHIFT = 9;
   private static final int PAGE_SIZE = 1 << SHIFT;
   private static final int MASK = PAGE_SIZE - 1;
-  private static final int PAGE_BYTES = 25 * PAGE_SIZE + 160;
+  private static final int PAGE_BYTES = (13 + 3 * ReferenceWidth.BYTES) * PAGE_SIZE + 160;
   private static final int NODES_PER_BUCKET = 2;
   private static final Page EMPTY = new Page();
 

@@ -1,6 +1,7 @@
 package io.engramdb.node.search.vectorset;
 
 import io.engramdb.node.base.HeapCost;
+import io.engramdb.node.base.ReferenceWidth;
 import java.util.Arrays;
 
 /** A named vector. Immutable. */
@@ -8,7 +9,8 @@ final class Element extends Subtree {
   static final byte[] NO_ATTRIBUTES = {};
 
   /** This object, and its share of branches that are half full. */
-  static final int OVERHEAD_BYTES = 32;
+  static final int OVERHEAD_BYTES =
+      32 + ReferenceWidth.widening(Element.class) + 2 * ReferenceWidth.EXTRA_BYTES;
 
   final byte[] name;
 

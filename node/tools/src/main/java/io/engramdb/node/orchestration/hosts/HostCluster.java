@@ -6,7 +6,6 @@ import io.engramdb.node.base.Sha256;
 import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.config.MemberSetting.HostPort;
 import io.engramdb.node.orchestration.local.ClusterFile;
-import io.engramdb.node.orchestration.local.HeapSize;
 import io.engramdb.node.orchestration.setup.SettingRules;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -97,9 +96,6 @@ public record HostCluster(
     require(
         count > 0,
         host.address() + " would run no shard; raise --shards, or use --replace OLD=NEW");
-    require(
-        count == 1 || HeapSize.bytes(settings.heap()) < SettingRules.MAX_SHARED_HEAP / count,
-        "--heap times the " + count + " shards of " + host.address() + " must be below 32g");
   }
 
   Optional<Host> find(String address) {

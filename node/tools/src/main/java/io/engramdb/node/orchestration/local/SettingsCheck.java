@@ -99,11 +99,6 @@ public final class SettingsCheck {
 
   private static void combination(ClusterSettings settings) {
     require(
-        settings.shardsPerNode() == 1
-            || HeapSize.bytes(settings.heap())
-                < SettingRules.MAX_SHARED_HEAP / settings.shardsPerNode(),
-        Advice.HEAP.text() + " times --shards-per-node must be below 32g");
-    require(
         !settings.clusterEnabled()
             || settings.directives().getOrDefault(ClusterSettings.DATABASES, "1").equals("1"),
         "--databases needs --cluster-enabled no: clients of a Redis Cluster see one");

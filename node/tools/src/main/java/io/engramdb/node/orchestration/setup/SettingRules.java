@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 public final class SettingRules {
   public static final int MAX_PORT = 65_535;
 
-  /** From here on the JVM uses larger references than a member with a small share accounts for. */
-  public static final long MAX_SHARED_HEAP = 32L << 30;
-
   private SettingRules() {}
 
   public static void zone(String zone) {
