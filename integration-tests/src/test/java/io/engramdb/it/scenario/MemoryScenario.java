@@ -97,7 +97,7 @@ class MemoryScenario {
             .resolve(cluster.status().nodes().getFirst().name())
             .resolve("engram.log");
     assertTrue(
-        Files.readString(log).contains("maxmemory is not set: writes are refused above 128 MB"));
+        Files.readString(log).contains("maxmemory is not set: writes are refused above 154 MB"));
   }
 
   @Test
@@ -106,7 +106,7 @@ class MemoryScenario {
     for (int i = 0; i < 200; i++) {
       assertEquals(MB, client.call("SETRANGE", "doc:" + i, "" + (MB - 1), "x").number());
     }
-    assertEquals(63, client.call("DBSIZE").number());
+    assertEquals(76, client.call("DBSIZE").number());
   }
 
   @Test
