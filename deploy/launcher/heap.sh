@@ -105,7 +105,7 @@ heap_for_limit_mb() {
   elif [ "$pool" = roomy ]; then
     echo "$roomy"
   else
-    dense=$((($1 - 200 - ${pool:-$((64 + $1 / 128))}) * 48 / 49))
+    dense=$((($1 - 240 - ${pool:-$((64 + $1 / 128))}) * 48 / 49))
     [ -n "$pool" ] || [ "$dense" -ge 256 ] || dense=$roomy
     echo "$dense"
   fi

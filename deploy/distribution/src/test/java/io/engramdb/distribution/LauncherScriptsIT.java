@@ -29,15 +29,15 @@ class LauncherScriptsIT {
 
   @ParameterizedTest
   @CsvSource({
-    "0::/,               memory.max,                       1073741824,          736m",
+    "0::/,               memory.max,                       1073741824,          697m",
     "0::/a/b,            a/b/memory.max,                   402653184,           128m",
     "0::/a/b,            a/memory.max,                     4294967296,          1024m",
-    "0::/a/b,            a/b/memory.high,                  4294967296,          3722m",
+    "0::/a/b,            a/b/memory.high,                  4294967296,          3683m",
     "4:memory:/a/b,      memory/a/memory.limit_in_bytes,   4294967296,          1024m",
     "0::/,               memory.max,                       max,                 ''",
     "0::/,               memory.max,                       17179869184,         ''",
-    "4:memory:/a:b c,    memory/a:b c/memory.limit_in_bytes, 1073741824,        736m",
-    "4:memory:/on/host,  memory/memory.limit_in_bytes,     1073741824,          736m",
+    "4:memory:/a:b c,    memory/a:b c/memory.limit_in_bytes, 1073741824,        697m",
+    "4:memory:/on/host,  memory/memory.limit_in_bytes,     1073741824,          697m",
     "4:memory:/,         memory/memory.limit_in_bytes,     9223372036854771712, ''"
   })
   void heapFollowsTheCgroupLimit(String group, String file, String limit, String heap)

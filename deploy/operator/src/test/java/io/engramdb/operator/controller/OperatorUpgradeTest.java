@@ -101,7 +101,7 @@ class OperatorUpgradeTest {
     DefaultsChoice tiered = choice("size: {memory: 4Gi}, dataTiering: {size: 8Gi}");
 
     assertEquals(1194, heapMb(same, same.forRunningCluster(earlier, "engram:2", Set.of())));
-    assertEquals(1731, heapMb(same, same.forNewCluster()));
+    assertEquals(1692, heapMb(same, same.forNewCluster()));
     assertEquals(3571, heapMb(larger, larger.forRunningCluster(earlier, "engram:1", Set.of())));
     assertEquals(2560, heapMb(tiered, tiered.forNewCluster()));
   }
@@ -112,12 +112,12 @@ class OperatorUpgradeTest {
     DefaultsChoice silent = choice(size);
     Defaults kept = silent.forRunningCluster(earlier, "engram:2", Set.of());
     assertEquals(2678, maxMemoryMb(silent, kept));
-    assertEquals(3161, maxMemoryMb(silent, silent.forNewCluster()));
+    assertEquals(3127, maxMemoryMb(silent, silent.forNewCluster()));
 
     DefaultsChoice opted = choice(size + ", parameters: {native-pool-size: 96mb}");
-    assertEquals(3161, maxMemoryMb(opted, opted.forRunningCluster(earlier, "engram:2", Set.of())));
+    assertEquals(3127, maxMemoryMb(opted, opted.forRunningCluster(earlier, "engram:2", Set.of())));
     DefaultsChoice scripts = choice(size + ", parameters: {native-pool-size: 512mb}");
-    assertEquals(3314, heapMb(scripts, scripts.forNewCluster()));
+    assertEquals(3275, heapMb(scripts, scripts.forNewCluster()));
   }
 
   private static long maxMemoryMb(DefaultsChoice choice, Defaults defaults) {

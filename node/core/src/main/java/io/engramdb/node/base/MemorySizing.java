@@ -14,8 +14,8 @@ public final class MemorySizing {
 
   private static final long MB = 1 << 20;
 
-  /** Classes, the AOT cache, compiled code, stacks and the buffers of the log. */
-  private static final long JVM_MB = 200;
+  /** Classes, the AOT cache, compiled code, stacks, the buffers of the log, and a margin. */
+  private static final long JVM_MB = 240;
 
   /** G1's bitmap, card table and remembered sets take this fraction of the heap. */
   private static final int COLLECTOR_DIVISOR = 48;

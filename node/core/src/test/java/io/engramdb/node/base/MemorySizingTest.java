@@ -18,13 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class MemorySizingTest {
   private static final long MB = 1 << 20;
-  private static final String DENSE = "3722m";
+  private static final String DENSE = "3683m";
   private static final String ROOMY = "3571m";
 
   @TempDir Path directory;
 
   private static List<Long> limitsMb() {
-    List<Long> limits = new ArrayList<>(List.of(529L, 530L, 531L, 1024L, 4096L));
+    List<Long> limits = new ArrayList<>(List.of(569L, 570L, 571L, 1024L, 4096L));
     for (long limit = 384; limit < 1 << 20; limit += limit / 5) {
       limits.add(limit);
     }
@@ -112,7 +112,7 @@ class MemorySizingTest {
     assertEquals(ROOMY, automatic("", "etc/a.conf"));
     assertEquals(DENSE, automatic("ENGRAM_DIR=wrong", "etc/a.conf --dir new"));
     assertEquals(ROOMY, automatic("", "etc/flash.conf --dir new"));
-    assertEquals("3314m", automatic("", "etc/a.conf --native-pool-size 512mb"));
+    assertEquals("3275m", automatic("", "etc/a.conf --native-pool-size 512mb"));
     assertTrue(automatic("", "--native-pool-size 4gb").contains("native-pool-size leaves less"));
   }
 }
