@@ -9,6 +9,7 @@ from . import absence, complexity, growth, latency, lifecycle, memory, quorum, s
 from .changes import one_node as followed_node
 from .changes import three_zones as followed_zones
 from .compaction import compaction
+from .density import density
 from .documents import documents
 from .encryption import one_node as encrypted_node
 from .encryption import three_zones as encrypted_zones
@@ -79,6 +80,7 @@ ROWS = [
     Row("tail", "p99.9 of GET at half load vs Redis without persistence", latency.tail),
     once("pauses", "longest pause of the JVM in a mixed run", latency.pauses),
     once("memory", "memory per element vs Redis", memory.memory),
+    Row("density", "items in one memory limit vs Valkey", density, VALKEY, restarts=False),
     Row("growth", "throughput with many keys over that with few", growth.growth),
     once("complexity", "1 M elements over 1 k, operation by operation", complexity.complexity),
     once("snapshot", "while snapshots are made vs before", snapshot.snapshot),
