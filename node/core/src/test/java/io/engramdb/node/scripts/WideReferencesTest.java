@@ -38,6 +38,9 @@ class WideReferencesTest {
   private static final List<Shape> SHAPES =
       List.of(
           new Shape(60_000, "SET key# value# EX 1000"),
+          new Shape(1000, "SETRANGE key# 17000 x"),
+          new Shape(100_000, "HSET key field# value#;SADD set member#;ZADD ranks # member#"),
+          new Shape(20_000, "HSET key# a 1 b 2 c 3;HEXPIRE key# 1000 FIELDS 2 a b"),
           new Shape(3000, "RPUSH key# " + "element ".repeat(400).strip()),
           new Shape(10_000, "XADD key# * field value;XGROUP CREATE key# group 0"),
           new Shape(40_000, "JSON.SET key# $ {\"id\":#,\"name\":\"name#\"}"),

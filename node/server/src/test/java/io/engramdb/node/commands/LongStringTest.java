@@ -16,6 +16,7 @@ import io.engramdb.node.engine.KeyspaceObserver;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.SnapshotWalk;
+import io.engramdb.node.engine.value.ElementImages;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.KeyImage;
@@ -187,7 +188,7 @@ class LongStringTest {
 
     private void show(int database, Entry entry, long expireAtMs) {
       RdbKey key = new RdbKey(database, entry.key(), RdbKey.NO_EXPIRY);
-      images.add(KeyImage.of(key, stringOf(entry), () -> true));
+      images.add(KeyImage.of(key, stringOf(entry), new ElementImages()));
     }
 
     private void completeWalk() {

@@ -22,7 +22,7 @@ final class IntegerSet {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private static final int OBJECT_BYTES = 24;
+  private static final int OBJECT_BYTES = (int) ObjectSize.of(1, 2 * Integer.BYTES);
 
   /** Spare room after growing: one part in this many. */
   private static final int SPARE_DIVISOR = 4;

@@ -1,13 +1,12 @@
 package io.engramdb.node.engine.value;
 
-/** The heap bytes of an object, with the size of a reference that {@link HeapSize} assumes. */
-final class ObjectSize {
-  private static final long REFERENCE_BYTES =
-      (HeapSize.ofReferences(4) - HeapSize.ofReferences(2)) / 2;
+import io.engramdb.node.base.ReferenceWidth;
 
+/** The heap bytes of an object, from the number of its references and its other bytes. */
+final class ObjectSize {
   private ObjectSize() {}
 
   static long of(int references, int primitiveBytes) {
-    return (HeapSize.OBJECT_HEADER_BYTES + references * REFERENCE_BYTES + primitiveBytes + 7) & -8;
+    return (HeapSize.OBJECT_HEADER_BYTES + (long) references * ReferenceWidth.BYTES + primitiveBytes + 7) & -8;
   }
 }

@@ -28,7 +28,7 @@ final class PackedScores {
   private static final VarHandle DOUBLES =
       MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private static final int OBJECT_BYTES = 24;
+  private static final int OBJECT_BYTES = (int) ObjectSize.of(1, 2 * Integer.BYTES);
 
   private byte[] bytes;
   private int usedBytes;

@@ -31,10 +31,10 @@ public final class StringValue extends Value implements Lendable {
   /** Unused bytes that a shorter new content may leave behind, beside its own length. */
   private static final int TOLERATED_SLACK_BYTES = 64;
 
-  private static final int OWN_BYTES = HeapSize.OBJECT_HEADER_BYTES + 16;
+  private static final long OWN_BYTES = ObjectSize.of(2, Integer.BYTES + 1);
 
   /** The object of a {@link ChunkedBytes}. */
-  private static final int CHUNKED_BYTES = HeapSize.OBJECT_HEADER_BYTES + 16;
+  private static final long CHUNKED_BYTES = ObjectSize.of(3, Integer.BYTES);
 
   private static final int LENGTH_MASK = MAX_BYTES;
 
