@@ -6,6 +6,7 @@ import io.engramdb.node.engine.records.KeyIndex;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.InlineEncoder;
+import io.engramdb.node.engine.value.EarlierSizes;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.engine.value.Value;
@@ -43,6 +44,9 @@ final class KeyTable {
   /** The part of {@link #objectBytes} in streams and module values; 0 with a flash tier. */
   long linkedBytes;
 
+  /** See {@link EarlierSizes}; 0 with a flash tier, which makes room on any replica. */
+  long earlierExcessBytes;
+
   /** Null without a flash tier. */
   @Nullable ColdTable cold;
 
@@ -57,8 +61,9 @@ final class KeyTable {
     objectBytes += bytes;
     if (cold != null) {
       cold.charge(entry);
-    } else if (bytes > 0 && isLinked(entry)) {
-      linkedBytes += bytes;
+    } else if (bytes > 0) {
+      linkedBytes += isLinked(entry) ? bytes : 0;
+      earlierExcessBytes += EarlierSizes.excessBytes(entry.object());
     }
     return bytes;
   }
@@ -70,8 +75,9 @@ final class KeyTable {
     objectBytes -= bytes;
     if (cold != null) {
       cold.discharge(entry);
-    } else if (bytes > 0 && isLinked(entry)) {
-      linkedBytes -= bytes;
+    } else if (bytes > 0) {
+      linkedBytes -= isLinked(entry) ? bytes : 0;
+      earlierExcessBytes -= EarlierSizes.excessBytes(entry.object());
     }
     return bytes;
   }

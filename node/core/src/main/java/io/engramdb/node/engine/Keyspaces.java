@@ -53,6 +53,7 @@ public final class Keyspaces {
   @Nullable UndoLog undoLog;
 
   private ChunkPool chunkPool = ChunkPool.NONE;
+  private long earlierLimitBytes;
 
   // What it decides is logged as its result, or concerns this node alone.
   private final RandomGenerator random = new SplittableRandom(0);
@@ -369,7 +370,20 @@ public final class Keyspaces {
 
   /** That limit, or a lower one if the data need more headroom. */
   public long effectiveLimitBytes(long limitBytes) {
-    return denseHeap == null ? limitBytes : denseHeap.restrict(limitBytes);
+    long bytes = denseHeap == null ? limitBytes : denseHeap.restrict(limitBytes);
+    if (earlierLimitBytes == 0) {
+      return bytes;
+    }
+    long roomBytes = earlierLimitBytes;
+    for (int i = 0; i < firstUnused; i++) {
+      roomBytes -= databases[i].table().earlierExcessBytes;
+    }
+    return Math.min(bytes, Math.max(1, roomBytes));
+  }
+
+  /** Limits the size that the data have in a replica of an earlier release; 0 for no limit. */
+  public void limitEarlierSize(long bytes) {
+    earlierLimitBytes = bytes;
   }
 
   /** See {@link DenseHeap#reservableKeys}. */

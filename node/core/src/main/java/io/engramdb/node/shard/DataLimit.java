@@ -52,5 +52,8 @@ final class DataLimit {
     budget.raiseLimits(isRaised());
     limits.maxMemoryBytes = Math.min(configuredBytes, budget.dataLimitBytes());
     keyspaces.limitMemory(limits.maxMemoryBytes);
+    FeatureVersion version = keyspaces.features().current();
+    boolean hasEarlierMembers = version.isStored() && !version.supportsRaisedLimits();
+    keyspaces.limitEarlierSize(hasEarlierMembers ? budget.dataLimitBytes() : 0);
   }
 }

@@ -53,6 +53,25 @@ class DataLimitTest {
   }
 
   @Test
+  void aPrimaryLeavesRoomForWhatTheDataTakeInAnEarlierRelease() {
+    shard.shard().limitMemory(RAISED);
+    keyspaces.features().set(FeatureVersion.CLOCK_STEPS);
+    keyspaces.chargeDerived(STANDARD - 20 * MB);
+    int stored = 0;
+    while (run("SETRANGE", "key" + stored, "" + MB, "x").startsWith(":")) {
+      stored++;
+      shard.commit();
+    }
+    // Each takes 2 MB there.
+    assertEquals(10, stored);
+    run("DEL", "key0", "key1");
+    assertEquals(STANDARD - 8 * (MB - 1), shard.shard().dataLimitBytes());
+
+    keyspaces.features().set(FeatureVersion.LATEST);
+    assertTrue(shard.shard().dataLimitBytes() > STANDARD);
+  }
+
+  @Test
   void aConfiguredLimitStays() {
     shard.shard().limitMemory(100 * MB);
     keyspaces.features().set(FeatureVersion.LATEST);

@@ -76,6 +76,20 @@ class CollectionSizeTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"HASH", "SET", "SORTED_SET"})
+  void theSizeInRelease04IsEstimated(ValueType type) {
+    for (int[] lengths : LENGTHS) {
+      CollectionModel model = new CollectionModel(type);
+      for (int i = 0; i < 256; i++) {
+        put(model, i, lengths, random);
+      }
+      long estimate = model.value.sizeBytes() + EarlierSizes.excessBytes(model.value);
+      double ratio = (double) estimate / model.leastBytesInRelease04();
+      assertTrue(ratio > 0.85 && ratio < 1.07, ratio + " at " + lengths[1] + ", -Dseed=" + seed);
+    }
+  }
+
   @Test
   void noSmallHashWithALongValueOrAnExpiryIsLargerThanInRelease04() {
     for (int length : new int[] {0, 4, 65, 68, 252, 260, 5000, 1 << 20}) {
