@@ -47,12 +47,14 @@ public final class ChunkPool {
 
   /** The number of chunks. */
   public int size() {
-    return free.get() instanceof ArrayDeque<byte[]> chunks ? chunks.size() : 0;
+    ArrayDeque<byte[]> chunks = free.get();
+    return chunks == null ? 0 : chunks.size();
   }
 
   /** A chunk with any content, which the caller must overwrite entirely; null if there is none. */
   byte @Nullable [] poll() {
-    if (free.get() instanceof ArrayDeque<byte[]> chunks) {
+    ArrayDeque<byte[]> chunks = free.get();
+    if (chunks != null) {
       idleTicks = 0;
       return chunks.pollLast();
     }
@@ -89,7 +91,8 @@ public final class ChunkPool {
 
   /** Drops the chunks whose memory other uses have taken, or are about to take. */
   void trim(long neededBytes) {
-    if (free.get() instanceof ArrayDeque<byte[]> chunks && !chunks.isEmpty()) {
+    ArrayDeque<byte[]> chunks = free.get();
+    if (chunks != null && !chunks.isEmpty()) {
       for (int excess = -room(neededBytes); excess > 0; excess--) {
         chunks.removeFirst();
       }

@@ -341,7 +341,11 @@ public final class ChunkedBytes {
 
     public Builder(int length, ChunkPool pool) {
       string = new ChunkedBytes(new byte[chunkCount(length)][], length);
-      while (length - pooledBytes >= CHUNK_BYTES && pool.poll() instanceof byte[] chunk) {
+      while (length - pooledBytes >= CHUNK_BYTES) {
+        byte[] chunk = pool.poll();
+        if (chunk == null) {
+          break;
+        }
         string.chunks[pooledBytes / CHUNK_BYTES] = chunk;
         pooledBytes += CHUNK_BYTES;
       }

@@ -24,7 +24,8 @@ final class ColdSegments {
 
   /** The segments of a resident value. */
   static List<byte[]> encode(Entry entry) {
-    return entry.stringObject() instanceof StringValue string && string.length() > SEGMENT_BYTES / 2
+    StringValue string = entry.stringObject();
+    return string != null && string.length() > SEGMENT_BYTES / 2
         ? ValueCodec.encode(string, SEGMENT_BYTES)
         : List.of(entry.encode());
   }

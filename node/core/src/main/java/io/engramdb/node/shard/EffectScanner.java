@@ -120,8 +120,8 @@ final class EffectScanner {
   }
 
   private void addWord(int length) {
-    if (length >= StringValues.MIN_CHUNKED_BYTES
-        && chunked.get(at) instanceof ChunkedBytes.Pin pin) {
+    ChunkedBytes.Pin pin = length < StringValues.MIN_CHUNKED_BYTES ? null : chunked.get(at);
+    if (pin != null) {
       args.add(new ChunkedWord(pin, null));
     } else {
       skip(length);

@@ -113,10 +113,8 @@ final class RequestCosts {
   private static long contentBytes(Args args) {
     long bytes = 0;
     for (int i = 1; i < args.count(); i++) {
-      bytes +=
-          args.chunks(i) instanceof ChunkedWord word
-              ? word.heapBytes()
-              : HeapCost.ofArray(args.length(i));
+      ChunkedWord word = args.chunks(i);
+      bytes += word != null ? word.heapBytes() : HeapCost.ofArray(args.length(i));
     }
     return bytes;
   }

@@ -126,9 +126,7 @@ final class SplitBatch {
   private void beginWord(int length, CommandTable table, ChunkPool pool) {
     if (word == 0) {
       name = new byte[length <= MAX_NAME_BYTES ? length : 0];
-    } else if (length >= StringValues.MIN_CHUNKED_BYTES
-        && table.resolve(Args.of(name)) instanceof CommandSpec spec
-        && spec.stringValues().includes(word)) {
+    } else if (length >= StringValues.MIN_CHUNKED_BYTES && isStringValue(table)) {
       chunks = new ChunkedBytes.Builder(length, pool);
     }
     missingBytes = length;
@@ -136,6 +134,11 @@ final class SplitBatch {
     if (length == 0) {
       endWord();
     }
+  }
+
+  private boolean isStringValue(CommandTable table) {
+    CommandSpec spec = table.resolve(Args.of(name));
+    return spec != null && spec.stringValues().includes(word);
   }
 
   private void endWord() {

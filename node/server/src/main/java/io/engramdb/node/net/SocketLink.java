@@ -112,7 +112,8 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
     }
     writer.array(request.count());
     for (int i = 0; i < request.count(); i++) {
-      if (request.chunks(i) instanceof ChunkedWord word) {
+      ChunkedWord word = request.chunks(i);
+      if (word != null) {
         writer.bulk(word.bytes(), 0, request.length(i));
       } else {
         writer.bulk(request.array(), request.offset(i), request.length(i));

@@ -34,6 +34,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -105,8 +106,13 @@ class LongStringTest {
     assertTrue(
         step.reply().equals(reply),
         () ->
-            "-Dseed=%d: %s gives %.60s instead of %.60s"
-                .formatted(seed, step.request().getFirst(), reply, step.reply()));
+            String.format(
+                Locale.ROOT,
+                "-Dseed=%d: %s gives %.60s instead of %.60s",
+                seed,
+                step.request().getFirst(),
+                reply,
+                step.reply()));
   }
 
   /** Reads the strings without exposing them, which would end the reuse of their chunks. */

@@ -45,8 +45,9 @@ public final class Messages {
   public static List<ByteString> wordsOf(Args args) {
     List<ByteString> words = new ArrayList<>(args.count());
     for (int i = 0; i < args.count(); i++) {
+      ChunkedWord word = args.chunks(i);
       words.add(
-          args.chunks(i) instanceof ChunkedWord word
+          word != null
               ? wordOf(word.pin())
               : UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
     }

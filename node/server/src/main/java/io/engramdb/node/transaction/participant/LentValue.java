@@ -74,8 +74,8 @@ final class LentValue {
   private void leaveSnapshot(ValueLoan resumed) {
     if (value instanceof ModuleValue module) {
       shard.keyspaces().modules().unshare(module);
-    } else if (value instanceof StringValue string
-        && string.chunks() instanceof ChunkedBytes chunks) {
+    } else if (value instanceof StringValue string) {
+      ChunkedBytes chunks = Objects.requireNonNull(string.chunks());
       // Each record changes one chunk at most.
       long changedBytes = ChunkedBytes.heapBytesOf(resumed.records() * ChunkedBytes.CHUNK_BYTES);
       shard.memory().replace(Math.min(chunks.sharedBytes(0, chunks.length()), changedBytes));
