@@ -61,6 +61,16 @@ public final class ChunkPool {
     return null;
   }
 
+  /** An array of zeros, from the pool if it is a whole chunk. */
+  byte[] zeros(int length) {
+    byte[] chunk = length == CHUNK_BYTES ? poll() : null;
+    if (chunk == null) {
+      return new byte[length];
+    }
+    Arrays.fill(chunk, (byte) 0);
+    return chunk;
+  }
+
   /** How many more chunks it takes while that much of the available memory is needed. */
   int room(long neededBytes) {
     if (budget == null) {

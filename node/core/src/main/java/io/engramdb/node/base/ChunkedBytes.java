@@ -52,9 +52,9 @@ public final class ChunkedBytes {
     return builder.build();
   }
 
-  public static ChunkedBytes zeros(int length) {
+  public static ChunkedBytes zeros(int length, ChunkPool pool) {
     byte[][] chunks = new byte[chunkCount(length)][];
-    Arrays.setAll(chunks, i -> new byte[chunkLength(i, length)]);
+    Arrays.setAll(chunks, i -> pool.zeros(chunkLength(i, length)));
     return new ChunkedBytes(chunks, length);
   }
 
@@ -185,7 +185,7 @@ public final class ChunkedBytes {
   }
 
   /** Adds zeros at the end. The last chunk gets its full size, because more growth is likely. */
-  public void growTo(int newLength) {
+  public void growTo(int newLength, ChunkPool pool) {
     if (newLength > capacity()) {
       int count = chunkCount(length);
       int newCount = chunkCount(newLength);
@@ -196,7 +196,7 @@ public final class ChunkedBytes {
         setOwn(count - 1, Arrays.copyOf(chunks[count - 1], CHUNK_BYTES));
       }
       for (int i = count; i < newCount; i++) {
-        setOwn(i, new byte[CHUNK_BYTES]);
+        setOwn(i, pool.zeros(CHUNK_BYTES));
       }
     }
     length = Math.max(length, newLength);

@@ -150,12 +150,12 @@ final class BitCommands implements CommandFamily {
     StringValue string = Typed.string(entry);
     Allocations.string(cx, string, length, copiedBytes);
     if (entry == null || string == null) {
-      string = StringValue.zeros(length);
+      string = StringValue.zeros(length, cx.keyspaces().chunkPool());
       cx.db().add(args.array(), args.offset(1), args.length(1), string);
       return string;
     }
     cx.db().edit(entry, string);
-    string.growTo(length);
+    string.growTo(length, cx.keyspaces().chunkPool());
     return string;
   }
 
@@ -306,7 +306,7 @@ final class BitCommands implements CommandFamily {
       cx.memory().reserve(ChunkedBytes.heapBytesOf(length));
     }
     cx.memory().grow(ChunkedBytes.heapBytesOf(length));
-    StringValue result = StringBits.combine(operation, length, sources);
+    StringValue result = StringBits.combine(operation, length, sources, cx.keyspaces().chunkPool());
     cx.db().put(args.array(), args.offset(2), args.length(2), result);
     recordOperation(cx, args, operation, result);
   }

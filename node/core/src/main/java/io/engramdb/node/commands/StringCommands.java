@@ -116,7 +116,12 @@ final class StringCommands implements CommandFamily {
         .add(READS, Routing.bySlot(KEY_ORDER));
     List<KeySpec> pair = List.of(KeySpec.keys(1, 2, 1).with(RO, ACCESS));
     table.read("lcs", "7.0.0", -3, pair, LongestCommonSubsequence::lcs).add(READS);
+    registerSets(table);
+    registerUpdates(table);
+    registerCounters(table);
+  }
 
+  private static void registerSets(CommandTable.Builder table) {
     List<KeySpec> variable = key(RW, ACCESS, UPDATE, VARIABLE_FLAGS);
     table
         .write("set", "1.0.0", -3, variable, EFFECTS, StringCommands::set)
@@ -166,8 +171,6 @@ final class StringCommands implements CommandFamily {
             events(Shape.COUNTED_PAIRS, STRING, "set"),
             Replaces.PAIRS_WITH_SET_OPTIONS,
             new StringValues(3, 2));
-    registerUpdates(table);
-    registerCounters(table);
   }
 
   private void registerUpdates(CommandTable.Builder table) {
@@ -350,8 +353,8 @@ final class StringCommands implements CommandFamily {
             args.array(), args.offset(word), args.length(word), cx.keyspaces().chunkPool());
   }
 
-  private static void write(StringValue string, int at, Args args, int word) {
-    string.growTo(at + args.length(word));
+  private static void write(ExecutionContext cx, StringValue string, int at, Args args, int word) {
+    string.growTo(at + args.length(word), cx.keyspaces().chunkPool());
     int[] next = {at};
     args.forEachPiece(
         word,
@@ -631,7 +634,7 @@ final class StringCommands implements CommandFamily {
     checkLength(cx, (long) string.length() + added);
     Allocations.stringRange(cx, entry, string, string.length(), (long) string.length() + added);
     cx.db().edit(entry, string);
-    write(string, string.length(), args, 2);
+    write(cx, string, string.length(), args, 2);
     reply.integer(string.length());
   }
 
@@ -654,12 +657,12 @@ final class StringCommands implements CommandFamily {
     checkLength(cx, offset > Long.MAX_VALUE - written ? Long.MAX_VALUE : offset + written);
     Allocations.stringRange(cx, entry, string, offset, offset + written);
     if (entry == null || string == null) {
-      string = StringValue.zeros((int) offset + written);
+      string = StringValue.zeros((int) offset + written, cx.keyspaces().chunkPool());
       entry = cx.db().add(args.array(), args.offset(1), args.length(1), string);
     } else {
       cx.db().edit(entry, string);
     }
-    write(string, (int) offset, args, 3);
+    write(cx, string, (int) offset, args, 3);
     reply.integer(string.length());
   }
 

@@ -20,7 +20,7 @@ class ChunkPoolTest {
 
   @Test
   void itFillsTheRoomOfRemovedDataAndYieldsItToNewData() {
-    ChunkedBytes.zeros(STRING_BYTES).recycle(pool);
+    ChunkedBytes.zeros(STRING_BYTES, ChunkPool.NONE).recycle(pool);
     assertEquals(STRING_BYTES, pooledBytes());
 
     budget.charge(Use.DATA, budget.dataLimitBytes());
@@ -29,15 +29,24 @@ class ChunkPoolTest {
   }
 
   @Test
+  void stringsThatGrowTakeItsChunksAndFindZeros() {
+    ChunkedBytes.zeros(STRING_BYTES, ChunkPool.NONE).recycle(pool);
+    ChunkedBytes string = ChunkedBytes.zeros(STRING_BYTES / 2, pool);
+    string.growTo(STRING_BYTES, pool);
+    assertEquals(0, pooledBytes());
+    assertTrue(string.matches(0, new byte[STRING_BYTES], 0, STRING_BYTES));
+  }
+
+  @Test
   void itYieldsToACommand() {
-    ChunkedBytes.zeros(STRING_BYTES).recycle(pool);
+    ChunkedBytes.zeros(STRING_BYTES, ChunkPool.NONE).recycle(pool);
     memory.require(budget.availableBytes() - (1 << 20));
     assertTrue(pooledBytes() > 0 && pooledBytes() <= 1 << 20);
   }
 
   @Test
   void aNewStringTakesItsChunksAtOnceAndAnIdlePoolDropsTheRest() {
-    ChunkedBytes.zeros(STRING_BYTES).recycle(pool);
+    ChunkedBytes.zeros(STRING_BYTES, ChunkPool.NONE).recycle(pool);
     assertTrue(new ChunkedBytes.Builder(STRING_BYTES / 2, pool).heapBytes() > STRING_BYTES / 2);
     assertEquals(STRING_BYTES / 2, pooledBytes());
 

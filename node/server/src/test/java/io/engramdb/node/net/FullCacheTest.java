@@ -191,7 +191,8 @@ class FullCacheTest {
     fillTo(60 * MB);
     assertTrue(call("SET", "a", "v".repeat(15 * MB)).startsWith("-OOM"));
     usePolicy(EvictionPolicy.NOEVICTION);
-    assertTrue(call("SET", "a", "v".repeat(8 * MB)).startsWith("-OOM"));
+    assertTrue(call("RPUSH", "a", "v".repeat(8 * MB)).startsWith("-OOM"));
+    assertTrue(call("SET", "a", "v".repeat(11 * MB)).startsWith("-OOM"));
     assertEquals(0, evictedKeys());
   }
 }

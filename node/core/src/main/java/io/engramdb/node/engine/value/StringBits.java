@@ -1,5 +1,6 @@
 package io.engramdb.node.engine.value;
 
+import io.engramdb.node.base.ChunkPool;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -78,8 +79,8 @@ public final class StringBits {
 
   /** Combines strings into a new one that is as long as the longest of them. */
   public static StringValue combine(
-      BitOps.Operation operation, int length, List<StringValue> sources) {
-    StringValue result = StringValue.zeros(length);
+      BitOps.Operation operation, int length, List<StringValue> sources, ChunkPool pool) {
+    StringValue result = StringValue.zeros(length, pool);
     ByteRange[] pieces = new ByteRange[sources.size()];
     for (int at = 0; at < length; ) {
       ByteRange target = result.pieceAt(at);

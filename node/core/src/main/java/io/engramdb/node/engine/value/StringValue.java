@@ -102,7 +102,12 @@ public final class StringValue extends Value implements Lendable {
 
   /** That many zero bytes, of the growable form. */
   public static StringValue zeros(int length) {
-    Object zeros = length <= MAX_FLAT_BYTES ? new byte[length] : ChunkedBytes.zeros(length);
+    return zeros(length, ChunkPool.NONE);
+  }
+
+  /** As {@link #zeros(int)}, in chunks from the pool if it is long. */
+  public static StringValue zeros(int length, ChunkPool pool) {
+    Object zeros = length <= MAX_FLAT_BYTES ? new byte[length] : ChunkedBytes.zeros(length, pool);
     return new StringValue(zeros, length | FORM_GROWN);
   }
 
@@ -234,16 +239,21 @@ public final class StringValue extends Value implements Lendable {
 
   /** Makes it at least that long, with zeros, and of the growable form. */
   public void growTo(int length) {
+    growTo(length, ChunkPool.NONE);
+  }
+
+  /** As {@link #growTo(int)}, with chunks from the pool. */
+  public void growTo(int length, ChunkPool pool) {
     int oldLength = length();
     if (checked(length) > oldLength) {
       if (content instanceof byte[] bytes && length > Math.max(bytes.length, MAX_FLAT_BYTES)) {
-        content = ChunkedBytes.copyOf(bytes, 0, oldLength, ChunkPool.NONE);
+        content = ChunkedBytes.copyOf(bytes, 0, oldLength, pool);
       }
       if (content instanceof ChunkedBytes chunks) {
         if (loan != null) {
-          loan.record(chunks.captureSize(), () -> chunks.growTo(length));
+          loan.record(chunks.captureSize(), () -> chunks.growTo(length, ChunkPool.NONE));
         }
-        chunks.growTo(length);
+        chunks.growTo(length, pool);
       } else {
         if (length > array().length) {
           content = Arrays.copyOf(array(), Math.min(2 * length, MAX_FLAT_BYTES));
