@@ -144,7 +144,7 @@ class SearchResourcesTest {
     assertEquals(300, search.rows(primary).size());
     // Each text moves to an array that its hash and the index share.
     long keyBytes = primary.shard().keyspaces().totalBytes();
-    assertEquals(300 * 36, keyBytes - unindexedBytes, 300 * 16);
+    assertEquals(36, (keyBytes - unindexedBytes) / 300.0, 16);
     KeyspaceValidator.validate(primary.shard().keyspaces());
     search.await(() -> usedBytes() == keyBytes + search.gauges(primary).heapBytes());
     primary.shard().limitMemory(keyBytes + 1000);

@@ -60,6 +60,7 @@ final class BlockItem {
   }
 
   /** Without the texts. */
+  @SuppressWarnings("ReferenceEquality") // All empty stores share one array.
   static long sizeBytes(Object item) {
     byte[] block = block(item);
     return (block == ElementBlock.EMPTY ? 0 : HeapSize.ofArray(block.length))

@@ -363,6 +363,7 @@ final class ElementStore {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Another array with the same bytes is a change.
   private void setText(int id, int index, byte @Nullable [] text) {
     Object item = item(id);
     byte[] old = BlockItem.text(item, index);
@@ -431,7 +432,8 @@ final class ElementStore {
     copy.size = size;
     copy.contentBytes = contentBytes;
     for (int id = 0; isHash && id < size; id++) {
-      if (isolatedValue(id) instanceof byte[] value) {
+      byte[] value = isolatedValue(id);
+      if (value != null) {
         copy.setText(id, valueIndex(id), value.clone());
       }
     }

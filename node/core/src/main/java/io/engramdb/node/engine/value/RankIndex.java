@@ -302,6 +302,7 @@ final class RankIndex {
     return leaf;
   }
 
+  @SuppressWarnings("ReferenceEquality") // Most changes keep the array.
   private void setLeaf(RankBranch parent, int at, int[] leaf) {
     if (parent.children[at] != leaf) {
       nodeBytes += sizeOf(leaf) - sizeOf(parent.children[at]);
@@ -445,6 +446,11 @@ final class RankIndex {
   }
 
   private void preload(int[] leaf, int index, int count, int direction) {
+    int last = RankLeaf.id(leaf, index + (count - 1) * direction);
+    if (Math.abs(last - RankLeaf.id(leaf, index)) < count) {
+      // Members that were added in order are neighbours in memory too.
+      return;
+    }
     int read = 0;
     for (int i = 0; i < count; i++) {
       read += table.store.preloadRecord(RankLeaf.id(leaf, index + i * direction));

@@ -43,11 +43,10 @@ class CollectionSizeTest {
   private void isNoLargerThanBefore(CollectionModel model, String shape) {
     long before = model.leastBytesInRelease04();
     long now = model.value.sizeBytes();
+    int left = model.items.size();
     assertTrue(
         now <= before,
-        () ->
-            "%s, %d left: %d > %d, -Dseed=%d"
-                .formatted(shape, model.items.size(), now, before, seed));
+        () -> shape + ", " + left + " left: " + now + " > " + before + ", -Dseed=" + seed);
   }
 
   @ParameterizedTest
