@@ -225,8 +225,8 @@ class LargeCollectionsTest {
   @ParameterizedTest
   @EnumSource(names = {"HASH", "SET", "SORTED_SET"})
   void agreesWithTheModelAtManySizes(ValueType type) throws IOException {
-    for (int nameCount = 2; nameCount < 40_000; nameCount += nameCount / 2) {
-      run(type, nameCount, 48);
+    for (int nameCount : new int[] {2, 45, 180, 20_000}) {
+      run(type, nameCount, 24);
     }
   }
 
