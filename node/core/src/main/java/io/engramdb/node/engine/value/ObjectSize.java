@@ -7,6 +7,10 @@ final class ObjectSize {
   private ObjectSize() {}
 
   static long of(int references, int primitiveBytes) {
-    return (HeapSize.OBJECT_HEADER_BYTES + (long) references * ReferenceWidth.BYTES + primitiveBytes + 7) & -8;
+    return (HeapSize.OBJECT_HEADER_BYTES
+            + (long) references * ReferenceWidth.BYTES
+            + primitiveBytes
+            + 7)
+        & -8;
   }
 }
