@@ -78,21 +78,6 @@ abstract class AddressHeap extends DueHeap {
     return 2 * LongPages.sizeBytes(places());
   }
 
-  /** A page at a time, so that growth needs no headroom and evicts no keys in bursts. */
-  @Override
-  protected final int grownPlaces(int places) {
-    return places + Math.min(places, LongPages.PAGE_LENGTH);
-  }
-
-  @Override
-  protected final int shrunkPlaces(int places) {
-    if (places <= LongPages.PAGE_LENGTH) {
-      return super.shrunkPlaces(places);
-    }
-    int fewer = places - LongPages.PAGE_LENGTH;
-    return size() < fewer - LongPages.PAGE_LENGTH / 2 ? fewer : places;
-  }
-
   @Override
   protected final void resizeItems(int places) {
     addresses.resize(places);

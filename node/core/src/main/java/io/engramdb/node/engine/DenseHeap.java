@@ -104,7 +104,7 @@ final class DenseHeap {
     for (int i = 0; i < keyspaces.count(); i++) {
       KeyTable table = table(i);
       expiryBytes = Math.max(expiryBytes, table.expiryBytes());
-      objects += table.records.objectCount();
+      objects += table.records.objectCount() + table.elementObjects;
       linkedBytes += table.linkedBytes;
       pageBytes += table.records.reserveBytes();
     }

@@ -44,6 +44,9 @@ final class KeyTable {
   /** The part of {@link #objectBytes} in streams and module values; 0 with a flash tier. */
   long linkedBytes;
 
+  /** The sum of {@link Value#elementObjects}; 0 with a flash tier. */
+  long elementObjects;
+
   /** See {@link EarlierSizes}; 0 with a flash tier, which makes room on any replica. */
   long earlierExcessBytes;
 
@@ -62,8 +65,7 @@ final class KeyTable {
     if (cold != null) {
       cold.charge(entry);
     } else if (bytes > 0) {
-      linkedBytes += isLinked(entry) ? bytes : 0;
-      earlierExcessBytes += EarlierSizes.excessBytes(entry.object());
+      countObjects(entry.object(), bytes, 1);
     }
     return bytes;
   }
@@ -76,15 +78,18 @@ final class KeyTable {
     if (cold != null) {
       cold.discharge(entry);
     } else if (bytes > 0) {
-      linkedBytes -= isLinked(entry) ? bytes : 0;
-      earlierExcessBytes -= EarlierSizes.excessBytes(entry.object());
+      countObjects(entry.object(), bytes, -1);
     }
     return bytes;
   }
 
-  private static boolean isLinked(Entry entry) {
-    Object value = entry.object();
-    return value instanceof ModuleValue || value instanceof StreamValue;
+  private void countObjects(@Nullable Object stored, long bytes, int sign) {
+    if (stored instanceof ModuleValue || stored instanceof StreamValue) {
+      linkedBytes += sign * bytes;
+    } else if (stored instanceof Value value) {
+      elementObjects += sign * value.elementObjects();
+      earlierExcessBytes += sign * EarlierSizes.excessBytes(value);
+    }
   }
 
   int size() {

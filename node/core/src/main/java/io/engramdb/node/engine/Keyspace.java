@@ -713,9 +713,11 @@ public final class Keyspace {
   public void isolateFields(Entry entry, List<Bytes> names) {
     if (keys.cold == null && entry.object() instanceof HashValue hash) {
       long bytesBefore = hash.sizeBytes();
+      long objectsBefore = hash.elementObjects();
       names.forEach(name -> hash.isolateValue(ByteRange.of(name.array())));
       if (!edited.contains(entry)) {
         keys.objectBytes += hash.sizeBytes() - bytesBefore;
+        keys.elementObjects += hash.elementObjects() - objectsBefore;
       }
     }
   }

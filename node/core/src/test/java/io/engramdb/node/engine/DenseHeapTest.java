@@ -9,7 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemorySizing;
+import io.engramdb.node.engine.value.ByteRange;
+import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.StringValue;
+import io.engramdb.node.engine.value.ValueLimits;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +93,26 @@ class DenseHeapTest {
     assertTrue(Math.abs(raised - 40 * MB - limitAfterWrites()) <= MB);
     keyspaces.chargeDerived(1200 * MB);
     assertEquals(1536, limitAfterWrites() / MB);
+  }
+
+  @Test
+  void theLongValuesOfAHashLowerTheRaisedLimit() {
+    budget.raiseLimits(true);
+    long raised = limitAfterWrites();
+    HashValue hash = new HashValue();
+    for (int i = 0; i < 32_000; i++) {
+      ByteRange name = ByteRange.of(("field" + i).getBytes(US_ASCII));
+      hash.put(name, ByteRange.of(new byte[300]), new ValueLimits());
+    }
+    byte[] key = "hash".getBytes(US_ASCII);
+    keyspaces.database(0).put(key, 0, key.length, hash);
+    keyspaces.endCommand();
+    assertEquals(33_000, keyspaces.database(0).table().elementObjects);
+    assertTrue(limitAfterWrites() < raised - MB);
+
+    set("hash", 1);
+    assertEquals(0, keyspaces.database(0).table().elementObjects);
+    assertEquals(raised, limitAfterWrites());
   }
 
   private long limitAfterWrites() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.EvictionPolicy;
@@ -56,16 +57,16 @@ class DataLimitTest {
   void aPrimaryLeavesRoomForWhatTheDataTakeInAnEarlierRelease() {
     shard.shard().limitMemory(RAISED);
     keyspaces.features().set(FeatureVersion.CLOCK_STEPS);
-    keyspaces.chargeDerived(STANDARD - 20 * MB);
+    keyspaces.chargeDerived(STANDARD - 21 * MB);
     int stored = 0;
     while (run("SETRANGE", "key" + stored, "" + MB, "x").startsWith(":")) {
       stored++;
       shard.commit();
     }
-    // Each takes 2 MB there.
-    assertEquals(10, stored);
+    long earlierBytes = HeapCost.ofArray(MB + 1);
+    assertEquals(Math.ceilDiv(21 * MB, earlierBytes), stored);
     run("DEL", "key0", "key1");
-    assertEquals(STANDARD - 8 * (MB - 1), shard.shard().dataLimitBytes());
+    assertEquals(STANDARD - (stored - 2) * (earlierBytes - MB - 1), shard.shard().dataLimitBytes());
 
     keyspaces.features().set(FeatureVersion.LATEST);
     assertTrue(shard.shard().dataLimitBytes() > STANDARD);

@@ -23,9 +23,6 @@ public abstract class DueHeap {
   /** Places at first. One more than there are items is always free: who is moved waits there. */
   protected static final int INITIAL_PLACES = 4;
 
-  /** Larger heaps grow by a quarter: doubling could add a third to the data in one step. */
-  private static final int DOUBLED_PLACES = 1 << 20;
-
   /** When the item at each place is due, Unix milliseconds: the first page, and any others. */
   private long[] timesMs = new long[INITIAL_PLACES];
 
@@ -54,14 +51,18 @@ public abstract class DueHeap {
     return timesMs.length + (laterTimesMs == null ? 0 : laterTimesMs.length());
   }
 
-  /** The places that follow when these are full. */
-  protected int grownPlaces(int places) {
-    return places + (places < DOUBLED_PLACES ? places : places / 4);
+  /** A page at a time, so that growth needs no headroom and evicts no keys in bursts. */
+  private static int grownPlaces(int places) {
+    return places + Math.min(places, LongPages.PAGE_LENGTH);
   }
 
   /** The places that remain after a removal; the same number keeps them. */
-  protected int shrunkPlaces(int places) {
-    return places > INITIAL_PLACES && size < places / 4 ? places / 2 : places;
+  private int shrunkPlaces(int places) {
+    if (places <= LongPages.PAGE_LENGTH) {
+      return places > INITIAL_PLACES && size < places / 4 ? places / 2 : places;
+    }
+    int fewer = places - LongPages.PAGE_LENGTH;
+    return size < fewer - LongPages.PAGE_LENGTH / 2 ? fewer : places;
   }
 
   private long time(int place) {

@@ -18,14 +18,14 @@ public final class EarlierSizes {
   private EarlierSizes() {}
 
   /** Depends only on the number of elements or bytes. */
-  public static long excessBytes(@Nullable Object value) {
+  public static long excessBytes(Value value) {
     return switch (value) {
       case StringValue string when string.length() > StringValue.MAX_FLAT_BYTES ->
           HeapCost.ofArray(string.length()) - string.length();
       case HashValue hash -> ofTable(hash.elements(), BYTES_PER_FIELD);
       case SetValue set -> ofTable(set.elements(), BYTES_PER_MEMBER);
       case SortedSetValue set -> ofTable(set.elements(), BYTES_PER_SCORED_MEMBER);
-      case null, default -> 0;
+      default -> 0;
     };
   }
 

@@ -13,7 +13,7 @@ public final class ElementImages {
 
   /** Takes an image, or returns null if the value has no {@link ElementTable}. Shard thread. */
   public @Nullable ElementImage take(Value value) {
-    ElementTable table = tableOf(value);
+    ElementTable table = value.elements();
     if (table == null) {
       return null;
     }
@@ -26,19 +26,10 @@ public final class ElementImages {
 
   /** The most that an image of a hash, set or sorted set holds besides saved elements. */
   public static long fixedBytes(Value value) {
-    if (tableOf(value) == null) {
+    if (value.elements() == null) {
       return value.sizeBytes();
     }
     return value instanceof SortedSetValue set ? set.ranks().sizeBytes() : 0;
-  }
-
-  private static @Nullable ElementTable tableOf(Value value) {
-    return switch (value) {
-      case HashValue hash -> hash.elements();
-      case SetValue set -> set.elements();
-      case SortedSetValue set -> set.elements();
-      default -> null;
-    };
   }
 
   /**

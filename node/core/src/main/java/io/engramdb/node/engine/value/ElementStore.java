@@ -19,7 +19,7 @@ final class ElementStore {
   /** A change of length moves the rest of the block, which this bounds. */
   private static final int MAX_INLINE_BYTES = 256;
 
-  private static final long OWN_BYTES = ObjectSize.of(2, Long.BYTES + Integer.BYTES + 3);
+  private static final long OWN_BYTES = ObjectSize.of(2, Long.BYTES + Integer.BYTES + 4);
 
   private final byte slotBytes;
   private final boolean isHash;
@@ -37,6 +37,9 @@ final class ElementStore {
 
   /** The heap of the items and the long texts. */
   private long contentBytes;
+
+  /** Keeps the compiler from leaving out reads whose results nobody uses. */
+  byte preloaded;
 
   ElementStore(ValueType type) {
     isHash = type == ValueType.HASH;
@@ -193,6 +196,12 @@ final class ElementStore {
   /** The array of a field's value, or null if the value lies in the block. */
   byte @Nullable [] isolatedValue(int id) {
     return BlockItem.text(item(id), valueIndex(id));
+  }
+
+  /** How many of the element's name and value have an array of their own. */
+  int separateTexts(int id) {
+    return (BlockItem.text(item(id), nameIndex(id)) == null ? 0 : 1)
+        + (isHash && isolatedValue(id) != null ? 1 : 0);
   }
 
   /** The name in an array that nobody changes. */

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +40,8 @@ final class ElementTable {
   /** The newest open image, which links to the older ones. Written under the store's monitor. */
   volatile @Nullable ElementImage images;
 
-  /** Keeps the compiler from leaving out reads whose results nobody uses. */
-  int preloaded;
+  /** The names and values that have arrays of their own. */
+  private int separateTexts;
 
   ElementTable(ValueType type) {
     this(new ElementStore(type));
@@ -60,6 +61,11 @@ final class ElementTable {
 
   long sizeBytes() {
     return OWN_BYTES + store.sizeBytes() + (buckets == null ? 0 : buckets.sizeBytes());
+  }
+
+  /** The blocks and separate texts, each of which the collector must mark and may move. */
+  long objectCount() {
+    return (long) size() / ElementBlock.SLOTS + separateTexts;
   }
 
   // --- finding
@@ -125,7 +131,7 @@ final class ElementTable {
     for (int i = 0; i < count; i++) {
       read += store.preloadRecord(Math.max(0, findByHash(hashes[i])));
     }
-    preloaded = read;
+    store.preloaded = (byte) read;
   }
 
   /** Visits one bucket, with the guarantees and the cursor of {@link Dictionary#scan}. */
@@ -237,6 +243,7 @@ final class ElementTable {
   }
 
   private void setLongName(int id, byte[] name) {
+    separateTexts++;
     if (images == null) {
       store.setLongName(id, name);
     } else {
@@ -245,6 +252,7 @@ final class ElementTable {
   }
 
   void setValue(int id, ByteRange value) {
+    separateTexts -= store.isolatedValue(id) == null ? 0 : 1;
     if (images == null) {
       store.setValue(id, value);
     } else {
@@ -253,6 +261,7 @@ final class ElementTable {
   }
 
   void setIsolatedValue(int id, byte[] value) {
+    separateTexts += store.isolatedValue(id) == null ? 1 : 0;
     if (images == null) {
       store.setIsolatedValue(id, value);
     } else {
@@ -278,6 +287,7 @@ final class ElementTable {
 
   /** Removes an element. The last one takes its id. */
   void remove(int id) {
+    separateTexts -= store.separateTexts(id);
     int last = size() - 1;
     if (buckets != null) {
       redirect(buckets, id, store.next(id));
@@ -394,6 +404,7 @@ final class ElementTable {
   /** The copy has the same ids. */
   ElementTable copy() {
     ElementTable copy = new ElementTable(store.copy());
+    copy.separateTexts = separateTexts;
     copy.buckets = buckets == null ? null : buckets.copy();
     return copy;
   }
@@ -401,6 +412,8 @@ final class ElementTable {
   /** Checks that each element is found, and that the chains hold no more; walks everything. */
   void validate() {
     store.validate();
+    int texts = IntStream.range(0, size()).map(store::separateTexts).sum();
+    Invariant.check(texts == separateTexts, "%d separate texts, counted %d", texts, separateTexts);
     for (int id = 0; id < size(); id++) {
       Invariant.check(find(store.name(id)) == id, "element %d is not found by its name", id);
     }

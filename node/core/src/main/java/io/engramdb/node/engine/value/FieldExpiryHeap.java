@@ -13,7 +13,7 @@ final class FieldExpiryHeap extends DueHeap {
   /** The time as of which all fields are shown. */
   static final long NEVER = Long.MIN_VALUE;
 
-  private static final long OWN_BYTES = ObjectSize.of(4, Long.BYTES + 2 * Integer.BYTES);
+  private static final long OWN_BYTES = ObjectSize.of(5, Long.BYTES + 2 * Integer.BYTES);
 
   /** So few places need no pages, which would be a fifth of a small hash. */
   private static final int FIRST_PLACES = 63;
@@ -134,6 +134,6 @@ final class FieldExpiryHeap extends DueHeap {
     return OWN_BYTES
         + HeapSize.ofArray(Integer.BYTES * firstIds.length)
         + (laterIds == null ? 0 : laterIds.sizeBytes())
-        + HeapSize.ofLongs(places());
+        + LongPages.sizeBytes(places());
   }
 }

@@ -221,7 +221,7 @@ public final class HashValue extends Value implements Lendable {
     }
   }
 
-  /** Null while the hash is packed. */
+  @Override
   @Nullable ElementTable elements() {
     return fields instanceof LargeHash large ? large.table : null;
   }

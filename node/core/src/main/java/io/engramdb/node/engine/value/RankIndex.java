@@ -455,7 +455,7 @@ final class RankIndex {
     for (int i = 0; i < count; i++) {
       read += table.store.preloadRecord(RankLeaf.id(leaf, index + i * direction));
     }
-    table.preloaded = read;
+    table.store.preloaded = (byte) read;
   }
 
   // --- as a whole

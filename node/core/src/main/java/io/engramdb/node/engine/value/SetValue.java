@@ -131,7 +131,7 @@ public final class SetValue extends Value implements Lendable {
     return id -> members.visit(id, texts);
   }
 
-  /** Null while the set has a small form. */
+  @Override
   @Nullable ElementTable elements() {
     return table;
   }

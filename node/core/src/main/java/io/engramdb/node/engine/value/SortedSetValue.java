@@ -38,7 +38,7 @@ public final class SortedSetValue extends Value implements Lendable {
     return packed != null ? packed.count() : table().size();
   }
 
-  /** Null while the set is packed. */
+  @Override
   @Nullable ElementTable elements() {
     return table;
   }

@@ -1,6 +1,7 @@
 package io.engramdb.node.engine.value;
 
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a key holds. A value is changed in place by its own methods; whoever does so must first call
@@ -17,6 +18,17 @@ public abstract sealed class Value
 
   /** Estimated bytes on the heap, without the entry that holds the value; O(1). */
   public abstract long sizeBytes();
+
+  /** How many arrays hold the elements of a large hash, set or sorted set; 0 for other values. */
+  public final long elementObjects() {
+    ElementTable table = elements();
+    return table == null ? 0 : table.objectCount();
+  }
+
+  /** Null unless it is a large hash, set or sorted set. */
+  @Nullable ElementTable elements() {
+    return null;
+  }
 
   /** Reads the memory that most commands will read first; the result means nothing. */
   public int preload() {
