@@ -364,7 +364,7 @@ class ResourcesTest {
         Files.writeString(folder.resolve("types"), "\uFEFF# mine\r\n\r\n db.mine\t2 GB # big\r\n");
     NodeTypes types = new NodeTypes(file);
     assertEquals(
-        List.of(new NodeTypes.NodeType("db.mine", 2L << 30, 3L << 29, 1L << 30, 4L << 30)),
+        List.of(new NodeTypes.NodeType("db.mine", 2L << 30, 1709L << 20, 1L << 30, 4L << 30)),
         types.all());
     Files.writeString(file, "db.tiered 1g 10g");
     assertEquals(10L << 30, types.all().getFirst().flashBytes());

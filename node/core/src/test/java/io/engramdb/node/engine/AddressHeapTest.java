@@ -37,7 +37,7 @@ class AddressHeapTest {
     long emptyBytes = heap.sizeBytes();
     for (int addedPercent : new int[] {95, 5, 50, 99, 20}) {
       for (int i = 0; i < 3 * ADDRESSES; i++) {
-        long address = 1 + random.nextInt(ADDRESSES);
+        long address = 1L + random.nextInt(ADDRESSES);
         long before = heap.sizeBytes();
         if (random.nextInt(100) < addedPercent) {
           long timeMs = random.nextLong(1_000_000);

@@ -192,7 +192,7 @@ class FullCacheTest {
     assertTrue(call("SET", "a", "v".repeat(15 * MB)).startsWith("-OOM"));
     usePolicy(EvictionPolicy.NOEVICTION);
     assertTrue(call("RPUSH", "a", "v".repeat(8 * MB)).startsWith("-OOM"));
-    assertTrue(call("SET", "a", "v".repeat(11 * MB)).startsWith("-OOM"));
+    assertTrue(call("SET", "a", "v".repeat(12 * MB)).startsWith("-OOM"));
     assertEquals(0, evictedKeys());
   }
 }

@@ -53,7 +53,7 @@ public final class VectorIndex {
 
   /** The heap that one more vector takes. */
   public static long estimateBytes(FieldType.Vector type, boolean shared) {
-    long bytes = Nodes.SLOT_BYTES + Owners.PAIR_BYTES;
+    long bytes = (long) Nodes.SLOT_BYTES + Owners.PAIR_BYTES;
     bytes += Space.codeHeapBytes(type.dimensions(), Kernels.WIDEST_CODE_ALIGNMENT);
     if (type.algorithm() == FieldType.Algorithm.HNSW) {
       bytes += LinkLayout.averageHeapBytes(type.m());

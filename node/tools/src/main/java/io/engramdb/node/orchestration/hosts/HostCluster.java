@@ -87,11 +87,11 @@ public record HostCluster(
         next.set(next.indexOf(emptiest), emptiest.plus(shard));
       }
     }
-    next.forEach(host -> checkLoad(host, changed));
+    next.forEach(HostCluster::checkLoad);
     return new HostCluster(format, id, initialShards, changed, next);
   }
 
-  private static void checkLoad(Host host, BundleSettings settings) {
+  private static void checkLoad(Host host) {
     int count = host.shards().size();
     require(
         count > 0,
