@@ -46,6 +46,11 @@ public final class Builds {
     return release("a0c9d0f5", "ENGRAM_WITH_FEATURES", parent, "--version");
   }
 
+  /** The release at feature version 3, the last one with the lower limits for data. */
+  public static Path withTransactions(Path parent) throws IOException {
+    return release("ac4dfea9", "ENGRAM_WITH_TRANSACTIONS", parent, "--version");
+  }
+
   /**
    * Builds a commit from git history once per machine, unless the variable names a built checkout.
    * The launcher builds only the modules that the command needs.
