@@ -57,6 +57,7 @@ public final class SegmentMemory {
   private final RaftLogBase log;
   private final Object cache;
   private final EntryChunks room = new EntryChunks();
+  private final StartupSegments startup = new StartupSegments();
 
   /** The open segment that was seen last; its maps are ours. */
   private @Nullable Object seen;
@@ -64,7 +65,15 @@ public final class SegmentMemory {
   public SegmentMemory(RaftLog log) {
     this.log = (RaftLogBase) log;
     this.cache = get(CACHE, log);
-    look();
+    try (AutoCloseableLock lock = this.log.writeLock()) {
+      look();
+      for (Object closed : (List<?>) get(SEGMENTS, get(CLOSED, cache))) {
+        var last = ((RecordOffsets) get(RECORDS_MAP, get(RECORDS, closed))).lastEntry();
+        if (last != null) {
+          startup.add(last.getKey(), (EntryBytes) get(ENTRIES, closed));
+        }
+      }
+    }
   }
 
   /** To be called again and again: looks whether a new segment was begun. One thread at a time. */
@@ -88,6 +97,7 @@ public final class SegmentMemory {
 
   /** A log with followers has applied this entry. On the thread that calls {@link #look}. */
   public void applied(long index) {
+    startup.applied(index);
     if (seen != null && get(ENTRIES, seen) instanceof EntryBytes entries) {
       entries.pack(index);
     }
