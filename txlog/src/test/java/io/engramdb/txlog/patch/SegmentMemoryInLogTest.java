@@ -2,9 +2,12 @@ package io.engramdb.txlog.patch;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.txlog.ratis.SegmentFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +103,32 @@ class SegmentMemoryInLogTest {
       ended = true;
     }
     reader.get();
+    memory.close();
+    log.close();
+  }
+
+  @Test
+  void aReplayAfterAStartKeepsNoAppliedSegment() throws IOException {
+    open(RaftStorage.StartupOption.FORMAT);
+    while (nextIndex() < 1_500) {
+      append(nextIndex());
+    }
+    memory.close();
+    log.close();
+    open(RaftStorage.StartupOption.RECOVER);
+    for (long index = 0; index < nextIndex(); index++) {
+      compare(index);
+      memory.applied(index);
+    }
+
+    List<SegmentFile> closed = new ArrayList<>(SegmentFile.list(directory.resolve("log/current")));
+    closed.removeIf(SegmentFile::isOpen);
+    assertTrue(closed.size() > 3, seed);
+    for (SegmentFile segment : closed) {
+      // Only a cached entry can be read without its file.
+      Files.delete(segment.path());
+      assertThrows(IOException.class, () -> log.get(segment.endIndex()), seed);
+    }
     memory.close();
     log.close();
   }
