@@ -106,6 +106,8 @@ class FullClusterScenario {
           "the data are at their limit",
           Cluster.HEAL_LIMIT,
           () -> {
+            // Only a command on data starts an eviction.
+            client.call("EXISTS", "absent");
             NodeInfo info = NodeInfo.of(client);
             return info.number("used_memory") <= info.number("maxmemory");
           });
