@@ -106,7 +106,7 @@ class MemoryScenario {
     for (int i = 0; i < 200; i++) {
       assertEquals(MB, client.call("SETRANGE", "doc:" + i, "" + (MB - 1), "x").number());
     }
-    assertEquals(76, client.call("DBSIZE").number());
+    assertEquals(153, client.call("DBSIZE").number());
   }
 
   @Test
