@@ -55,16 +55,16 @@ record ClusterStop(ClusterDirectory files, ClusterFile cluster, Progress progres
 
   private void snapshot(@Nullable StoreUrl store, Duration limit) {
     LocalAccess access = new LocalAccess(files);
-    // A prepared transaction ends despite the pause, and must not do so between two snapshots.
-    if (store == null && !TransactionPause.awaitOpenOnes(access, TRANSACTION_LIMIT)) {
-      throw new AdminException(Reason.BUSY, "a transaction across shards has not ended");
-    }
     if (store != null) {
       new ClusterBackup(access, limit, progress)
           .run(store)
           .forEach(
               stored -> progress.message(stored.snapshot().path() + " is in " + stored.store()));
       return;
+    }
+    // A prepared transaction ends despite the pause, and must not do so between two snapshots.
+    if (!TransactionPause.awaitOpenOnes(access, TRANSACTION_LIMIT)) {
+      throw new AdminException(Reason.BUSY, "a transaction across shards has not ended");
     }
     for (ShardEntry shard : cluster.currentShards()) {
       long index = WritePause.awaitCommit(dataNodes(cluster.membersOf(shard)));
