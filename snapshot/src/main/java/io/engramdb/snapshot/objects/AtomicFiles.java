@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -78,9 +77,10 @@ public final class AtomicFiles {
         file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ObjectNames.TEMPORARY);
     try {
       try (FileChannel channel = open(temporary, file, access)) {
-        content.writeTo(Channels.newOutputStream(channel));
+        IncrementalSync out = new IncrementalSync(channel);
+        content.writeTo(out);
         if (sync) {
-          channel.force(true);
+          out.sync();
         }
       }
       if (mode == Mode.CREATE) {

@@ -1,11 +1,11 @@
 package io.engramdb.snapshot.store;
 
+import io.engramdb.snapshot.objects.IncrementalSync;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.objects.sealed.SealKey;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
@@ -19,6 +19,7 @@ public final class SnapshotUpload {
 
   private final Path file;
   private final FileChannel channel;
+  private final IncrementalSync disk;
   private final CRC32C sum = new CRC32C();
   private final @Nullable SealKey key;
   private final OutputStream out;
@@ -28,7 +29,8 @@ public final class SnapshotUpload {
     this.file = file;
     this.key = key;
     channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    out = FileCipher.encryptInto(Channels.newOutputStream(channel), key);
+    disk = new IncrementalSync(channel);
+    out = FileCipher.encryptInto(disk, key);
   }
 
   /** Adds bytes at the end. */
@@ -41,7 +43,7 @@ public final class SnapshotUpload {
   /** The file is complete: it is on disk when this returns. */
   public void complete() throws IOException {
     out.close();
-    channel.force(true);
+    disk.sync();
     channel.close();
   }
 
