@@ -36,9 +36,6 @@ final class RankIndex {
   /** The member that a descent looks for. */
   private record Key(int id, double score, ByteRange name) {}
 
-  /** Where a member was before its score changed. */
-  private record Origin(double score, int indexInLeaf) {}
-
   private Key keyOf(int id) {
     return new Key(id, table.store.score(id), table.store.name(id));
   }
@@ -71,23 +68,50 @@ final class RankIndex {
   // --- insertion
 
   void insert(int id) {
-    insert(keyOf(id), null);
+    insert(keyOf(id));
   }
 
   /** Changes a score in the table, and moves the member. */
   void setScore(int id, double score) {
     Key old = keyOf(id);
-    Origin origin = new Origin(old.score, remove(old));
-    table.setScore(id, score);
-    insert(new Key(id, score, old.name), origin);
+    Key changed = new Key(id, score, old.name);
+    if (moveWithinLeaf(old, changed)) {
+      table.setScore(id, score);
+    } else {
+      remove(old);
+      table.setScore(id, score);
+      insert(changed);
+    }
   }
 
-  private void insert(Key key, @Nullable Origin origin) {
+  /** Moves a member unless that could change a branch. Most increments are so small. */
+  private boolean moveWithinLeaf(Key old, Key changed) {
+    RankBranch parent = root;
+    int at = childOf(parent, old);
+    while (covers(parent, at, changed.score)) {
+      if (parent.children[at] instanceof RankBranch child) {
+        parent = child;
+        at = childOf(parent, old);
+        continue;
+      }
+      int[] leaf = (int[]) parent.children[at];
+      int from = RankLeaf.indexOf(leaf, old.id);
+      int place = placeNear(leaf, changed, from);
+      if (from == 0 || place == 0 || place == RankLeaf.count(leaf)) {
+        return false;
+      }
+      RankLeaf.move(writableLeaf(parent, at), from, place > from ? place - 1 : place);
+      return true;
+    }
+    return false;
+  }
+
+  private void insert(Key key) {
     if (root.count == 0) {
       addChild(root, 0, counted(RankLeaf.insert(RankLeaf.empty(epoch), 0, key.id)));
       return;
     }
-    RankBranch split = insert(root, key, origin, true);
+    RankBranch split = insert(root, key, true);
     if (split != null) {
       RankBranch left = root;
       root = counted(new RankBranch());
@@ -102,14 +126,13 @@ final class RankIndex {
    *
    * @param isLast whether the branch is the last of its level
    */
-  private @Nullable RankBranch insert(
-      RankBranch branch, Key key, @Nullable Origin origin, boolean isLast) {
+  private @Nullable RankBranch insert(RankBranch branch, Key key, boolean isLast) {
     int at = childOf(branch, key);
     boolean isLastChild = isLast && at == branch.count - 1;
     Object split =
         branch.children[at] instanceof RankBranch child
-            ? insert(child, key, origin, isLastChild)
-            : insertIntoLeaf(branch, at, key, origin, isLastChild);
+            ? insert(child, key, isLastChild)
+            : insertIntoLeaf(branch, at, key, isLastChild);
     if (split == null) {
       branch.sizes[at]++;
       updateFirst(branch, at);
@@ -131,16 +154,10 @@ final class RankIndex {
     return right;
   }
 
-  private int @Nullable [] insertIntoLeaf(
-      RankBranch parent, int at, Key key, @Nullable Origin origin, boolean isLast) {
+  private int @Nullable [] insertIntoLeaf(RankBranch parent, int at, Key key, boolean isLast) {
     int[] leaf = (int[]) parent.children[at];
     int count = RankLeaf.count(leaf);
-    int index;
-    if (origin != null && covers(parent, at, origin.score)) {
-      index = placeNear(leaf, key, Math.min(origin.indexInLeaf, count - 1));
-    } else {
-      index = isLast ? placeNear(leaf, key, count - 1) : placeIn(leaf, key, 0, count);
-    }
+    int index = isLast ? placeNear(leaf, key, count - 1) : placeIn(leaf, key, 0, count);
     if (count < RankLeaf.MAX_IDS) {
       setLeaf(parent, at, RankLeaf.insert(writableLeaf(parent, at), index, key.id));
       return null;
@@ -205,29 +222,25 @@ final class RankIndex {
     remove(keyOf(id));
   }
 
-  /** Returns the index that the member had in its leaf. */
-  private int remove(Key key) {
-    int index = remove(root, key);
+  private void remove(Key key) {
+    remove(root, key);
     while (root.count == 1 && root.children[0] instanceof RankBranch child) {
       nodeBytes -= root.sizeBytes();
       root = child;
     }
-    return index;
   }
 
-  private int remove(RankBranch branch, Key key) {
+  private void remove(RankBranch branch, Key key) {
     int at = childOf(branch, key);
-    int index;
     if (branch.children[at] instanceof RankBranch child) {
-      index = remove(child, key);
+      remove(child, key);
     } else {
       int[] leaf = writableLeaf(branch, at);
-      index = RankLeaf.indexOf(leaf, key.id);
-      setLeaf(branch, at, RankLeaf.remove(leaf, index));
+      setLeaf(branch, at, RankLeaf.remove(leaf, RankLeaf.indexOf(leaf, key.id)));
     }
     if (--branch.sizes[at] == 0) {
       removeChild(branch, at);
-      return index;
+      return;
     }
     updateFirst(branch, at);
     if (quartersOf(branch.children[at]) < 1) {
@@ -237,7 +250,6 @@ final class RankIndex {
         joinWithNext(branch, at);
       }
     }
-    return index;
   }
 
   /** How full a node is, from 0 to 4. */

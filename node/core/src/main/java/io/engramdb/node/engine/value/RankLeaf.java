@@ -72,6 +72,16 @@ final class RankLeaf {
     return isOversized ? Arrays.copyOf(leaf, lengthFor(count)) : leaf;
   }
 
+  /** Gives an id another index, and shifts those in between. */
+  static void move(int[] leaf, int from, int to) {
+    int id = id(leaf, from);
+    int step = Integer.signum(to - from);
+    for (int index = from; index != to; index += step) {
+      setId(leaf, index, id(leaf, index + step));
+    }
+    setId(leaf, to, id);
+  }
+
   /** A new leaf with some of the ids. */
   static int[] slice(int[] leaf, int from, int to, int epoch) {
     int[] slice = new int[lengthFor(to - from)];
