@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class SeriesIndex implements ValueIndex {
   // Without their keys. The first two include a bucket of their table.
   private static final int MEMBER_BYTES =
-      38 + ReferenceWidth.widening(Member.class) + ReferenceWidth.EXTRA_BYTES * 3 / 2;
+      32 + ReferenceWidth.widening(Member.class) + ReferenceWidth.BYTES;
   private static final int TERM_BYTES =
-      38 + ReferenceWidth.widening(Term.class) + ReferenceWidth.EXTRA_BYTES * 3 / 2;
+      32 + ReferenceWidth.widening(Term.class) + ReferenceWidth.BYTES;
   private static final int POSTING_BYTES = 32 + ReferenceWidth.widening(Posting.class);
 
   /** Visiting a posting, which is probably not in a cache. */
