@@ -114,6 +114,7 @@ add_heap_flags() {
   fi
   if [ "$heap" = auto ]; then
     heap=$(automatic_heap / "$@") || exit
+    [ -z "$heap" ] || flags+=("-Dengram.earlierHeapMb=$(heap_for_limit_mb "$limit" "$1" roomy)")
   fi
   if [ -n "$heap" ]; then
     flags+=("-Xms$heap" "-Xmx$heap")

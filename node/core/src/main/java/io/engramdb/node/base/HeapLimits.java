@@ -44,6 +44,15 @@ public final class HeapLimits {
     dataBytes = raised ? (fitting(leastHeadroomBytes()) >> 20) << 20 : standardBytes;
   }
 
+  /** The standard limits of the same node with another heap. */
+  HeapLimits ofHeap(long bytes) {
+    return new HeapLimits(bytes, hasFlashTier);
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
   /** The limits from feature version 4; these, if that changes nothing. */
   HeapLimits raise() {
     return canRaise() ? new HeapLimits(heapBytes, false, true) : this;

@@ -106,7 +106,7 @@ public final class MemoryBudget {
   public static final int DENSE_GARBAGE_DIVISOR = 16;
 
   private final long heapBytes;
-  private final HeapLimits standardLimits;
+  private volatile HeapLimits standardLimits;
   private volatile HeapLimits limits;
   private final long capacityBytes;
   private final NativeBudget outside;
@@ -116,6 +116,7 @@ public final class MemoryBudget {
   private final List<LongConsumer> clientReclaimers = new ArrayList<>();
 
   private RoomMaker roomMaker = RoomMaker.NONE;
+  private Runnable heapListener = () -> {};
 
   /** See {@link #trackHeadroom}. */
   private LongUnaryOperator headroom = growthBytes -> 0;
@@ -166,6 +167,19 @@ public final class MemoryBudget {
   /** Chooses between the standard and the raised {@link HeapLimits}. */
   public void raiseLimits(boolean raised) {
     limits = raised ? standardLimits.raise() : standardLimits;
+  }
+
+  /** Takes the limits of data and values from that heap, which is at most this one. */
+  public void limitHeap(long bytes) {
+    if (bytes != standardLimits.heapBytes()) {
+      standardLimits = standardLimits.ofHeap(bytes);
+      heapListener.run();
+    }
+  }
+
+  /** Sets who calls {@link #raiseLimits} after {@link #limitHeap}. */
+  public void onHeapLimited(Runnable listener) {
+    heapListener = listener;
   }
 
   public long heapBytes() {

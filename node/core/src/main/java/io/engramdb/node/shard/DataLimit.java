@@ -26,6 +26,7 @@ final class DataLimit {
     this.budget = budget;
     budget.raiseLimits(isRaised());
     keyspaces.features().listen(this::update);
+    budget.onHeapLimited(this::update);
   }
 
   /** Sets {@code maxmemory}; 0 for none. */

@@ -6,6 +6,7 @@ import io.engramdb.node.peer.v1.BarrierQuery;
 import io.engramdb.node.peer.v1.CommitQuery;
 import io.engramdb.node.peer.v1.CommitReport;
 import io.engramdb.node.peer.v1.EndpointDeclaration;
+import io.engramdb.node.peer.v1.HeapReport;
 import io.engramdb.node.peer.v1.IndexState;
 import io.engramdb.node.peer.v1.LogSpace;
 import io.engramdb.node.peer.v1.ProgressQuery;
@@ -33,6 +34,8 @@ public final class ShardMessages {
       new MessageType<>("endpoints", EndpointDeclaration.parser());
   public static final MessageType<LogSpace> LOG_SPACE =
       new MessageType<>("log.space", LogSpace.parser());
+  public static final MessageType<HeapReport> HEAP_REPORT =
+      new MessageType<>("heap.report", HeapReport.parser());
   public static final MessageType<AdvanceIndex> ADVANCE_INDEX =
       new MessageType<>("log.advance", AdvanceIndex.parser());
 

@@ -93,6 +93,9 @@ record PeerAssembly(
         new MemoryLimits(context.budget(), List.of(log.messages(), log.cluster()));
     context.tasks().add(memory::sample);
     context.scope().followNumber("maxmemory", memory::report);
+    SmallestHeap heaps =
+        new SmallestHeap(context.budget(), memberMessages, members::otherKeepers, version(storage));
+    context.tasks().add(heaps::tick);
 
     ReadBarriers barriers =
         new ReadBarriers(

@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class TestCluster implements AutoCloseable {
   public Features features = Features.installed();
 
+  /** The heap of the nodes that start from now on. */
+  long heapBytes;
+
   private final Path root;
-  private final long heapBytes;
   private final List<TestNode> nodes = new ArrayList<>();
   private final List<RespSocket> sockets = Collections.synchronizedList(new ArrayList<>());
 
