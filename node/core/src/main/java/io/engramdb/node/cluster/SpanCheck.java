@@ -11,6 +11,7 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.EndpointScope;
+import io.engramdb.node.command.RequestState;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link SlotCheck}, extended for clients of the endpoint, whose requests may span slots. Such
  * a request runs in place if this shard has all its keys. Otherwise the check sets {@link
- * ClientState#spansShards}, and the request runs as a transaction across shards.
+ * RequestState#spansShards}, and the request runs as a transaction across shards.
  */
 @NullMarked
 public final class SpanCheck implements AdmissionCheck {
@@ -44,11 +45,11 @@ public final class SpanCheck implements AdmissionCheck {
   @Override
   public @Nullable CommandError refuse(CommandSpec spec, Args args, ClientState client) {
     CommandError refusal = slots.refuse(spec, args, client);
-    client.spansShards = false;
+    client.request.spansShards = false;
     if (!client.viaEndpoint) {
       return refusal;
     }
-    client.scriptMayLeave =
+    client.request.scriptMayLeave =
         (spec.isExec() ? client.transaction.runsScripts() : spec.runsScript()) && isActive();
     if (client.transaction.open) {
       return refuseInTransaction(spec, args, client, refusal);
@@ -57,19 +58,19 @@ public final class SpanCheck implements AdmissionCheck {
     if (!spans || !spec.usesData() || !mayCross(spec, args, client.database) || !isActive()) {
       return refusal;
     }
-    client.spansShards = needsCoordinator(spec, args, client.database);
+    client.request.spansShards = needsCoordinator(spec, args, client.database);
     return null;
   }
 
   /** Whether the client's next request will run as a transaction across shards. */
   public boolean spansShards(CommandSpec spec, Args args, ClientState client) {
-    return client.viaEndpoint && refuse(spec, args, client) == null && client.spansShards;
+    return client.viaEndpoint && refuse(spec, args, client) == null && client.request.spansShards;
   }
 
   /** Whether the shards that store a request's data check their memory, instead of this one. */
   public boolean leavesMemoryCheckToOthers(CommandSpec spec, Args args, ClientState client) {
     TransactionState transaction = client.transaction;
-    return client.spansShards
+    return client.request.spansShards
         || (transaction.open
             && transaction.spansSlots
             && !spec.isExec()
@@ -143,7 +144,7 @@ public final class SpanCheck implements AdmissionCheck {
           needsCoordinator(spec, queued.args(), database)
               || (database == 0 && namesForeignChannel(spec, queued.args()));
     }
-    client.spansShards = spans;
+    client.request.spansShards = spans;
     return null;
   }
 
@@ -176,7 +177,7 @@ public final class SpanCheck implements AdmissionCheck {
 
   @Override
   public @Nullable CommandError refuseQueued(CommandSpec spec, Args args, ClientState client) {
-    if (client.spansShards && (spec.usesDatabase() || spec.has(CommandFlag.PUBLISHES))) {
+    if (client.request.spansShards && (spec.usesDatabase() || spec.has(CommandFlag.PUBLISHES))) {
       return null;
     }
     CommandError refusal = slots.refuseQueued(spec, args, client);
@@ -190,13 +191,13 @@ public final class SpanCheck implements AdmissionCheck {
 
   @Override
   public @Nullable CommandError refuseInScript(CommandSpec spec, Args args, ClientState client) {
-    if (client.spansShards
+    if (client.request.spansShards
         && (spec.usesDatabase() || spec.isSelect() || spec.has(CommandFlag.PUBLISHES))) {
       return mayCross(spec, args, client.database) ? null : CommandError.CROSS_SLOT;
     }
     CommandError refusal = slots.refuseInScript(spec, args, client);
     boolean spans = refusal == null ? spec.mayLeaveSlot() : isCrossSlot(refusal);
-    if (!client.scriptMayLeave
+    if (!client.request.scriptMayLeave
         || !spans
         || !spec.usesDatabase()
         || !mayCross(spec, args, client.database)) {

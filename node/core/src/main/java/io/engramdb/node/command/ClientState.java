@@ -63,8 +63,7 @@ public final class ClientState {
 
   public Durability durability = Durability.DEFAULT;
 
-  /** The current request is a linearizable read, which a replica serves without READONLY. */
-  public boolean inLinearizableRead;
+  public final RequestState request = new RequestState();
 
   /** CLIENT CAPA REDIRECT was sent; RESET does not undo it. */
   public boolean followsRedirects;
@@ -78,32 +77,12 @@ public final class ClientState {
   /** The client is connected to an endpoint, and sees a standalone server. */
   public boolean viaEndpoint;
 
-  /** The current request runs as a transaction across shards. */
-  public boolean spansShards;
-
-  /**
-   * The current request runs a script in place, and starts again across shards if that needs to.
-   */
-  public boolean scriptMayLeave;
-
-  /** Set while the current request has been undone, and is to be submitted again. */
-  public @Nullable LockedCall lockedCall;
-
-  /** The current request has waited too long for a locked key, and is refused. */
-  public boolean lockedOut;
-
-  /** When the current request began to wait for a locked key; 0 if it has not. */
-  public long lockWaitStartNanos;
-
   /** Its session on another shard delivers published messages. */
   public boolean ignoresPublished;
 
   public boolean noTouch;
   public boolean noEvict;
   public ReplyMode replyMode = ReplyMode.ON;
-
-  /** A script of this client runs in a task that is queued. */
-  public boolean scriptPostponed;
 
   /** The connection closes when all replies so far have left. */
   public boolean closeAfterReply;
@@ -128,9 +107,6 @@ public final class ClientState {
 
   /** What it has said of itself as a replica of another make; null if nothing. */
   public @Nullable ReplicaState replica;
-
-  /** The command that runs has written a push, which CLIENT REPLY does not silence. */
-  public boolean pushed;
 
   /** The open transaction and the watched keys. */
   public final TransactionState transaction = new TransactionState();
@@ -158,12 +134,6 @@ public final class ClientState {
     return true;
   }
 
-  /** The running command may be submitted again if it does not fit into memory now. */
-  public boolean mayWaitForMemory;
-
-  /** The running command has waited for memory before. */
-  public boolean hasWaitedForMemory;
-
   public ClientState(long id, String address, String localAddress, long createdMs) {
     this.id = id;
     this.address = address;
@@ -179,7 +149,7 @@ public final class ClientState {
 
   /** Whether a replica serves the current request if it only reads. */
   public boolean readsOnReplica() {
-    return readOnlyAllowed || inLinearizableRead;
+    return readOnlyAllowed || request.inLinearizableRead;
   }
 
   /** Whether replies may leave before the commit. */

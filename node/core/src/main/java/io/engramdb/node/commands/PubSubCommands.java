@@ -210,7 +210,7 @@ public final class PubSubCommands implements CommandFamily {
 
   private static void confirm(
       ConnectedClient self, ReplyWriter reply, byte[] word, Kind kind, @Nullable Bytes name) {
-    self.state().pushed = true;
+    self.state().request.pushed = true;
     reply.push(3);
     reply.bulk(word);
     if (name == null) {

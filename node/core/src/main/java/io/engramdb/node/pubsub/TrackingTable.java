@@ -173,7 +173,7 @@ final class TrackingTable implements KeyChangeListener {
     inCommand = true;
     flushed = false;
     currentId = client.id;
-    appliesDraft = client.spansShards;
+    appliesDraft = client.request.spansShards;
   }
 
   /**

@@ -231,7 +231,7 @@ public final class ScriptCache {
     if (writes && context.scripts().lacksReplicas()) {
       throw CommandError.NO_REPLICAS;
     }
-    boolean standalone = context.client().scriptMayLeave || !context.hasClusterLimits();
+    boolean standalone = context.client().request.scriptMayLeave || !context.hasClusterLimits();
     if (flags.contains(ScriptFlag.NO_CLUSTER) && !standalone) {
       throw CommandError.err("Can not run script on cluster, 'no-cluster' flag is set.");
     }

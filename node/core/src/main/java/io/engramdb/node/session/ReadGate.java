@@ -35,7 +35,7 @@ final class ReadGate {
       return null;
     }
     // A script that may write is still redirected to the primary.
-    client.inLinearizableRead = !spec.runsScript() || !spec.mayReplicate(args);
+    client.request.inLinearizableRead = !spec.runsScript() || !spec.mayReplicate(args);
     if (!ReplicaReads.readsData(spec, client)) {
       return null;
     }

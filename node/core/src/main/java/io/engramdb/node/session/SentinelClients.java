@@ -42,7 +42,7 @@ final class SentinelClients {
     boolean isolated = error.code().equals("TRYAGAIN") || error.code().equals("CLUSTERDOWN");
     return error.isRedirect()
         || error.code().equals("LOADING")
-        || (isolated && client.inLinearizableRead);
+        || (isolated && client.request.inLinearizableRead);
   }
 
   /**

@@ -229,6 +229,9 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     if (waitsFor(sessionWait())) {
       return false;
     }
+    if (!executing) {
+      client.request.begin(client.commandCount);
+    }
     CommandSpec spec = registry.commandFor(client, executor.resolve(args));
     if (isConsumedByRelay(spec, args)) {
       return true;
@@ -420,7 +423,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   }
 
   private @Nullable ReadBarrier barrierFor(@Nullable CommandSpec spec, Args args) {
-    client.inLinearizableRead = false;
+    client.request.inLinearizableRead = false;
     return shard.state() != ShardState.FOLLOWING || readGate == null || spec == null
         ? null
         : readGate.barrierFor(spec, args, client);
@@ -433,7 +436,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     // What a transaction queues reads nothing yet.
     boolean reads = !client.transaction.open;
     long limitBytes = reads ? registry.limits().replyBytes(spec, this) : Long.MAX_VALUE;
-    client.mayWaitForMemory = memoryWait == null || !memoryWait.isOver();
+    client.request.mayWaitForMemory = memoryWait == null || !memoryWait.isOver();
     beginExecution(limitBytes);
     if (barrier == null) {
       executor.execute(spec, args, client, writer);
@@ -457,6 +460,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
       shard.resumeSoon(this);
       return;
     }
+    client.request.releaseLockedCall();
     DeferredReply deferred = outcome.deferred;
     if (deferred != null) {
       if (outcome.alwaysSync) {
@@ -487,7 +491,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
 
   private void endExecution() {
     executing = false;
-    client.mayWaitForMemory = false;
+    client.request.mayWaitForMemory = false;
     replies.buffer().unlimited();
   }
 
@@ -502,7 +506,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   /** Closes the reply of what the executor ran last. */
   private void close(long start, ReplyWriter writer, int mark) {
     Outcome outcome = executor.outcome();
-    boolean silenced = client.silencesReply() && !client.pushed;
+    boolean silenced = client.silencesReply() && !client.request.pushed;
     if (silenced) {
       writer.rewind(mark);
     }
@@ -516,7 +520,6 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     } else {
       frameReply(start, outcome);
     }
-    client.pushed = false;
     long barrier = 0;
     if (outcome.needsLease) {
       shard.leaseKeeper().want();

@@ -222,9 +222,9 @@ public final class CommandExecutor implements TransactionPort {
     client.commandCount++;
     // From here on nobody sees another name: neither rights and logs nor whoever hides passwords.
     Args args = spec == null ? request : table.underOwnName(spec, request);
-    if (client.lockWaitStartNanos != 0 && spec != null) {
-      awaitedTransaction(spec, args, client, System.nanoTime() - client.lockWaitStartNanos);
-      client.lockWaitStartNanos = 0;
+    if (client.request.lockWaitStartNanos != 0 && spec != null) {
+      awaitedTransaction(spec, args, client, System.nanoTime() - client.request.lockWaitStartNanos);
+      client.request.lockWaitStartNanos = 0;
     }
     CommandError refusal = spec == null ? UnknownCommand.command(args) : refuse(spec, args, client);
     if (refusal != null) {
@@ -232,12 +232,11 @@ public final class CommandExecutor implements TransactionPort {
       outcome.error = refusal;
       outcome.rejected = true;
       reply.error(refusedInTransaction(spec, client, refusal));
-      client.lockedCall = null;
       client.asking = false;
       return;
     }
     client.lastCommand = spec;
-    if (client.spansShards) {
+    if (client.request.spansShards) {
       beginAcrossShards(spec, args, client);
     } else if (!client.transaction.open || !TransactionState.queues(spec)) {
       if (spec.keyStep() > 0) {
@@ -247,7 +246,7 @@ public final class CommandExecutor implements TransactionPort {
         announceInPlace(spec);
       }
       runTopLevel(spec, args, client, reply);
-      if (client.spansShards) {
+      if (client.request.spansShards) {
         beginAcrossShards(spec, args, client);
       }
     } else if (outcome.missingBytes == 0) {
@@ -256,12 +255,11 @@ public final class CommandExecutor implements TransactionPort {
       }
       reply.simple(QUEUED);
     }
-    client.hasWaitedForMemory = outcome.missingBytes > 0;
-    if (client.hasWaitedForMemory || outcome.metLock) {
+    client.request.hasWaitedForMemory = outcome.missingBytes > 0;
+    if (client.request.hasWaitedForMemory || outcome.metLock) {
       client.commandCount--;
       return;
     }
-    client.lockedCall = null;
     client.asking = client.asking && spec.name().equals("asking");
     if (client.tracking != null && !client.transaction.open && !isOfClient(spec)) {
       client.tracking.cachingGiven = false;
@@ -327,7 +325,7 @@ public final class CommandExecutor implements TransactionPort {
     CommandError refusal = refuseByChecks(spec, args, client);
     if (refusal == null && stateCheck.state() == ShardState.ROLLING_BACK) {
       refusal = CommandError.LOADING;
-    } else if (refusal == null && client.spansShards) {
+    } else if (refusal == null && client.request.spansShards) {
       // One of its slots is moving. The endpoint repeats the request.
       refusal = CommandError.CLUSTER_DOWN;
     }
@@ -374,7 +372,6 @@ public final class CommandExecutor implements TransactionPort {
       // Sends the invalidation that a handler has asked for.
       tracker.changes().ran(Objects.requireNonNull(client.lastCommand), result.request(), client);
     }
-    client.spansShards = false;
     outcome.alwaysSync = true;
   }
 
@@ -409,7 +406,7 @@ public final class CommandExecutor implements TransactionPort {
   public @Nullable CommandError refuseResumed(CommandSpec spec, Args args, ClientState client) {
     CommandError refusal = refuseByChecks(spec, args, client);
     // Wherever its slots are by now, the coordinator finishes the command.
-    client.spansShards = true;
+    client.request.spansShards = true;
     if (refusal == null
         || !(refusal.code().equals("NOPERM") || refusal.equals(CommandError.NO_AUTH))) {
       return null;
@@ -514,8 +511,7 @@ public final class CommandExecutor implements TransactionPort {
   }
 
   private @Nullable CommandError refuse(CommandSpec spec, Args args, ClientState client) {
-    if (client.lockedOut) {
-      client.lockedOut = false;
+    if (client.request.lockedOut) {
       return KeyLocks.LOCKED;
     }
     if (spec.lacksSubcommand(args)) {
@@ -616,7 +612,7 @@ public final class CommandExecutor implements TransactionPort {
       batchRoom.begin(spec, args, client.transaction.queue(), context.recorder);
     }
     boolean reclaims =
-        !client.mayWaitForMemory && !spec.onlyReads() && !(repeatable && room.isActive());
+        !client.request.mayWaitForMemory && !spec.onlyReads() && !(repeatable && room.isActive());
     memory.begin(batchHasChanged, reclaims);
     if (spec.runsScript()) {
       beginUndo(client);
@@ -637,7 +633,7 @@ public final class CommandExecutor implements TransactionPort {
       if (undo.repeatsOnDisk()) {
         return attempt(spec, args, client, reply);
       }
-      outcome.metLock = client.lockedCall != null;
+      outcome.metLock = client.request.lockedCall != null;
       return null;
     }
     boolean repeats = repeats();
@@ -798,7 +794,7 @@ public final class CommandExecutor implements TransactionPort {
     if (mayRepeat()) {
       return CommandError.DOES_NOT_FIT;
     }
-    if (client.mayWaitForMemory && costs.waitingHelps(args, exceeded.missingBytes())) {
+    if (client.request.mayWaitForMemory && costs.waitingHelps(args, exceeded.missingBytes())) {
       outcome.missingBytes = exceeded.missingBytes();
       return null;
     }

@@ -73,7 +73,7 @@ final class CommandRoom {
     if (wantedBytes <= budget.availableBytes()) {
       return Next.RUN;
     }
-    boolean mayWait = client.mayWaitForMemory && heldBytes > SMALL_BATCH_BYTES;
+    boolean mayWait = client.request.mayWaitForMemory && heldBytes > SMALL_BATCH_BYTES;
     Set<SparedKey> keys = keysOf(spec, args, client);
     return resolve(
         new Shortage(heldBytes + wantedBytes, wantedBytes, 0, mayWait, keys), args, client);
@@ -87,14 +87,15 @@ final class CommandRoom {
       return Next.GIVE_UP;
     }
     // Requests may take half of the working memory.
-    return resolve(Shortage.ofBuffer(2 * totalBytes, bytes, client.mayWaitForMemory), args, client);
+    return resolve(
+        Shortage.ofBuffer(2 * totalBytes, bytes, client.request.mayWaitForMemory), args, client);
   }
 
   /** For a command that was refused before its first change, and has released its memory. */
   Next afterRefusal(
       MemoryBudget.Exceeded refusal, CommandSpec spec, Args args, ClientState client) {
     Set<SparedKey> keys = keysOf(spec, args, client);
-    boolean mayWait = client.mayWaitForMemory;
+    boolean mayWait = client.request.mayWaitForMemory;
     if (refusal.excessDataBytes() > 0) {
       return resolve(new Shortage(0, 0, refusal.excessDataBytes(), mayWait, keys), args, client);
     }
@@ -141,7 +142,7 @@ final class CommandRoom {
             && shortage.ownBytes() <= budget.workingBytes()
             && costs.waitingHelps(args, missingBytes);
     Next next =
-        waitingHelps && !client.hasWaitedForMemory
+        waitingHelps && !client.request.hasWaitedForMemory
             ? Next.WAIT
             : switch (budget.roomMaker().makeRoom(shortage)) {
               case MADE -> Next.RUN;
@@ -150,7 +151,9 @@ final class CommandRoom {
             };
     if (next == Next.WAIT) {
       outcome.missingBytes = missingBytes;
-    } else if (next == Next.GIVE_UP && client.hasWaitedForMemory && !client.mayWaitForMemory) {
+    } else if (next == Next.GIVE_UP
+        && client.request.hasWaitedForMemory
+        && !client.request.mayWaitForMemory) {
       budget.reclaimEvictedValues(shortage.availableBytes());
       return shortage.excessDataBytes() == 0 && shortage.availableBytes() <= budget.availableBytes()
           ? Next.RUN

@@ -87,7 +87,7 @@ public final class DecidedEffects extends HandlerContext {
     if (client.id != clientId) {
       client = new ClientState(clientId, "", "", 0);
       client.authenticated = true;
-      client.spansShards = true;
+      client.request.spansShards = true;
     }
   }
 

@@ -4,6 +4,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.RequestState;
 import org.jspecify.annotations.NullMarked;
 
 /** The keys that transactions across shards have locked, as other requests meet them. */
@@ -15,7 +16,7 @@ public interface KeyLocks {
 
   /**
    * Whether a client's request must wait. If it has waited too long, this sets {@link
-   * ClientState#lockedOut} instead.
+   * RequestState#lockedOut} instead.
    */
   boolean holdsBack(CommandSpec spec, Args args, ClientState client);
 

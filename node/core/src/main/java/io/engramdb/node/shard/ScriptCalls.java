@@ -118,7 +118,7 @@ final class ScriptCalls implements ScriptPort {
 
   @Override
   public boolean leaveShard() {
-    boolean mayLeave = client.get().scriptMayLeave;
+    boolean mayLeave = client.get().request.scriptMayLeave;
     if (mayLeave) {
       undo.leaveShard();
     }

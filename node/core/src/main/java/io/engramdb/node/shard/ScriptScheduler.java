@@ -28,10 +28,8 @@ public final class ScriptScheduler {
     if (scriptClient != null || spec == null || !runsScript(spec, client)) {
       return false;
     }
-    client.scriptPostponed = true;
     scheduler.execute(
         () -> {
-          client.scriptPostponed = false;
           scriptClient = session;
           try {
             session.resume();

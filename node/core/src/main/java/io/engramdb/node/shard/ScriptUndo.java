@@ -8,6 +8,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.LockedCall;
+import io.engramdb.node.command.RequestState;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.command.TransactionState.WatchedKey;
@@ -99,7 +100,7 @@ final class ScriptUndo implements UndoLog.Owner {
 
   /** Precedes a client's script, or the queued commands of a transaction that has one. */
   void begin(ClientState client) {
-    if (!client.scriptMayLeave && limits.locks == null) {
+    if (!client.request.scriptMayLeave && limits.locks == null) {
       return;
     }
     try {
@@ -112,7 +113,7 @@ final class ScriptUndo implements UndoLog.Owner {
     tracker.tentativeBegins(this::keep);
     dropMessages = batch.messageSavepoint();
     mayWait = !client.transaction.open || client.transaction.isRepeatable();
-    mayLeave = client.scriptMayLeave;
+    mayLeave = client.request.scriptMayLeave;
     if (client.transaction.open) {
       saveTransaction(client.transaction);
     }
@@ -183,8 +184,8 @@ final class ScriptUndo implements UndoLog.Owner {
     if (locks == null || !locks.stopsScript(spec, args, client, mayWait)) {
       return false;
     }
-    int waits = client.lockedCall == null ? 1 : client.lockedCall.waits() + 1;
-    if (mayWait && (waits <= MAX_WAITS || !client.scriptMayLeave)) {
+    int waits = client.request.lockedCall == null ? 1 : client.request.lockedCall.waits() + 1;
+    if (mayWait && (waits <= MAX_WAITS || !client.request.scriptMayLeave)) {
       lockedCall = new LockedCall(spec, args.detached(), client.database, waits);
     }
     if (mayWait) {
@@ -215,7 +216,7 @@ final class ScriptUndo implements UndoLog.Owner {
 
   /**
    * Follows the handler of every request. If that was stopped, ends its batch, and sets {@link
-   * ClientState#lockedCall}, {@link ClientState#spansShards} or {@link #repeatsOnDisk}.
+   * RequestState#lockedCall}, {@link RequestState#spansShards} or {@link #repeatsOnDisk}.
    *
    * @return whether the request was undone
    */
@@ -242,8 +243,8 @@ final class ScriptUndo implements UndoLog.Owner {
     reopenTransaction.run();
     onDisk = repetition == Repetition.ON_DISK;
     if (!onDisk) {
-      client.lockedCall = lockedCall;
-      client.spansShards = repetition == Repetition.ACROSS_SHARDS;
+      client.request.lockedCall = lockedCall;
+      client.request.spansShards = repetition == Repetition.ACROSS_SHARDS;
     }
     close(true);
     return true;

@@ -68,7 +68,9 @@ final class Coordination implements AsyncReply {
     planMemory = node.newBudget(0);
     if (node.state() == ShardState.FOLLOWING && client.readsOnReplica()) {
       freshness =
-          client.inLinearizableRead ? Freshness.LINEARIZABLE_REPLICA : Freshness.ANY_REPLICA;
+          client.request.inLinearizableRead
+              ? Freshness.LINEARIZABLE_REPLICA
+              : Freshness.ANY_REPLICA;
     }
   }
 

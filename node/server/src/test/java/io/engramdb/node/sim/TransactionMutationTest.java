@@ -53,7 +53,7 @@ class TransactionMutationTest {
       case READ_MEETS_A_PREPARED_KEY ->
           new Mutant(LOCKED_KEYS, skips("examine", "isPrepared"), CYCLE);
       case REPLICA_READ_MEETS_A_PREPARED_KEY ->
-          new Mutant(LOCKED_KEYS, exchanges("inLinearizableRead", "readOnlyAllowed"), CYCLE);
+          new Mutant(LOCKED_KEYS, exchanges("inLinearizableRead", "lockedOut"), CYCLE);
       case DEPOSED_PRIMARY_IS_ASKED -> new Mutant(DECISIONS, skips("outcomeOf", "getEpoch"), HALF);
       case DEPOSED_PRIMARY_IS_READ ->
           new Mutant(PARTICIPANT, redirects("confirm", "confirm", MUTANTS), CYCLE);

@@ -85,7 +85,7 @@ public final class LockedKeys implements KeyLocks {
 
   @Override
   public boolean holdsBack(CommandSpec spec, Args args, ClientState client) {
-    client.lockedOut = false;
+    client.request.lockedOut = false;
     if (!hasLocks() || !seesLocks(client)) {
       return false;
     }
@@ -103,9 +103,9 @@ public final class LockedKeys implements KeyLocks {
     Waiting wait = waits.get(client.id);
     if (wait == null || wait.commandCount() != client.commandCount) {
       waits.put(client.id, new Waiting(client.commandCount, nowMs));
-      client.lockWaitStartNanos = System.nanoTime();
+      client.request.lockWaitStartNanos = System.nanoTime();
     } else if (nowMs - wait.sinceMs() > Timeouts.LOCK_WAIT_MS) {
-      client.lockedOut = true;
+      client.request.lockedOut = true;
       return false;
     }
     fencedSlots.addAll(conflict.slots);
@@ -126,11 +126,11 @@ public final class LockedKeys implements KeyLocks {
     if (!(transaction.open ? spec.isExec() && transaction.runsScripts() : spec.runsScript())) {
       return;
     }
-    LockedCall call = client.lockedCall;
+    LockedCall call = client.request.lockedCall;
     if (call != null) {
       examine(call.spec(), call.args(), call.database(), conflict);
     }
-    boolean starves = call != null && call.waits() > 1 && !client.scriptMayLeave;
+    boolean starves = call != null && call.waits() > 1 && !client.request.scriptMayLeave;
     if (records.hasPrepares()
         && (starves || !transaction.isRepeatable() || host.shard().recordsOperations())) {
       conflict.slots.add(ALL_SLOTS);
@@ -144,7 +144,7 @@ public final class LockedKeys implements KeyLocks {
 
   /** An ordinary read on a replica may be stale anyway. */
   private boolean seesLocks(ClientState client) {
-    return host.shard().state().leads() || client.inLinearizableRead;
+    return host.shard().state().leads() || client.request.inLinearizableRead;
   }
 
   private void examineTransaction(ClientState client, Conflict conflict) {
@@ -275,7 +275,7 @@ public final class LockedKeys implements KeyLocks {
   public long waitingCount() {
     return waits.keySet().stream()
         .map(host.clients()::apply)
-        .filter(session -> session != null && session.state().lockWaitStartNanos != 0)
+        .filter(session -> session != null && session.state().request.lockWaitStartNanos != 0)
         .count();
   }
 
