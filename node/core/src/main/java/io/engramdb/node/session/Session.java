@@ -572,7 +572,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   private void awaitCatalog(CatalogReplies gaps, long start, boolean silenced) {
     long written = replies.endPosition() - start;
     client.settling = true;
-    CatalogPort catalog = Objects.requireNonNull(shard.limits().catalog);
+    CatalogPort catalog = Objects.requireNonNull(shard.services().catalog());
     catalog.submit(
         client,
         gaps.changes(),

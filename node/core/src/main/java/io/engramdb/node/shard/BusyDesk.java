@@ -28,8 +28,8 @@ public final class BusyDesk {
     this.executor = executor;
   }
 
-  void install(CommandSet commands) {
-    executor.install(commands.withCheck(this::refuse));
+  void install(CommandSet commands, NodeServices services) {
+    executor.install(commands.withCheck(this::refuse), services);
   }
 
   /** Whether the thread is in the middle of a script. */

@@ -126,10 +126,12 @@ public final class CommandExecutor implements TransactionPort {
     this.batchRoom = new BatchRoom(keyspaces, tracker, pipeline, batch, memory);
     this.undo = new ScriptUndo(keyspaces, tracker, batch, watched, memory, limits);
     this.batchHasChanged = batch::hasChanged;
-    install(CommandSet.EMPTY);
+    install(CommandSet.EMPTY, NodeServices.NONE);
   }
 
-  void install(CommandSet commands) {
+  void install(CommandSet commands, NodeServices services) {
+    stateCheck.install(services);
+    undo.spoolIn(services.spoolSpace());
     table = commands.table().forClients();
     checks = VersionCheck.addTo(commands, keyspaces, stateCheck).checks();
     listener = commands.listener();
@@ -269,11 +271,11 @@ public final class CommandExecutor implements TransactionPort {
   private void beginAcrossShards(CommandSpec spec, Args args, ClientState client) {
     outcome.alwaysSync = true;
     outcome.deferred =
-        Objects.requireNonNull(stateCheck.limits().spanning).begin(spec, args, client);
+        Objects.requireNonNull(stateCheck.services().spanning()).begin(spec, args, client);
   }
 
   private void announceInPlace(CommandSpec spec) {
-    SpanningPort spanning = stateCheck.limits().spanning;
+    SpanningPort spanning = stateCheck.services().spanning();
     if (spanning != null && (spec.isWrite() || spec.isExec() || spec.runsScript())) {
       spanning.beforeWriteInPlace();
     }
@@ -946,7 +948,7 @@ public final class CommandExecutor implements TransactionPort {
 
     @Override
     public @Nullable CatalogPort catalog() {
-      return stateCheck.limits().catalog;
+      return stateCheck.services().catalog();
     }
 
     @Override

@@ -89,7 +89,7 @@ final class ScriptCalls implements ScriptPort {
 
   @Override
   public @Nullable EndpointScope endpointScope() {
-    return client.get().viaEndpoint ? stateCheck.limits().endpointScope : null;
+    return client.get().viaEndpoint ? stateCheck.services().endpointScope() : null;
   }
 
   @Override

@@ -62,6 +62,7 @@ final class ScriptUndo implements UndoLog.Owner {
   /** A log of this size is not charged to the budget, and stays in memory. */
   private final long allowanceBytes;
 
+  private @Nullable SpoolSpace space;
   private @Nullable UndoLog log;
   private Runnable dropMessages = () -> {};
   private Runnable reopenTransaction = () -> {};
@@ -93,6 +94,10 @@ final class ScriptUndo implements UndoLog.Owner {
     memory.budget().track(MemoryBudget.Use.TEMPORARY, this::chargedBytes);
   }
 
+  void spoolIn(@Nullable SpoolSpace newSpace) {
+    space = newSpace;
+  }
+
   private long chargedBytes() {
     UndoLog open = log;
     return open == null ? 0 : Math.max(0, open.heapBytes() - allowanceBytes);
@@ -120,7 +125,6 @@ final class ScriptUndo implements UndoLog.Owner {
   }
 
   private UndoSpool openSpool() throws IOException {
-    SpoolSpace space = limits.spoolSpace;
     if (space == null) {
       throw new IOException("the shard has no disk");
     }

@@ -111,6 +111,7 @@ public final class Shard {
   private final Runnable endTurnTask = this::endTurn;
 
   private CommandSet commands = CommandSet.EMPTY;
+  private NodeServices services = NodeServices.NONE;
   private Listener listener = new IgnoringListener();
   private MessageOutlet outlet = MessageOutlet.NONE;
   private ShardState state = ShardState.LOADING;
@@ -177,12 +178,18 @@ public final class Shard {
     nowMs = clock.readMs();
   }
 
-  /** Installs the commands and starts the periodic tick. Call once, before any client or record. */
+  /** Starts a shard that belongs to no node. */
   public void start(CommandSet newCommands) {
+    start(newCommands, NodeServices.NONE);
+  }
+
+  /** Installs the commands and starts the periodic tick. Call once, before any client or record. */
+  public void start(CommandSet newCommands, NodeServices newServices) {
     Invariant.check(commands == CommandSet.EMPTY, "the shard was started twice");
     commands = newCommands;
-    executor.install(commands);
-    busyDesk.install(commands);
+    services = newServices;
+    executor.install(commands, services);
+    busyDesk.install(commands, services);
     replicated.install(commands);
     replay.install(commands);
     scheduler.schedule(this::tick, TICK_MS);
@@ -378,6 +385,10 @@ public final class Shard {
     return turnLimiter;
   }
 
+  public NodeServices services() {
+    return services;
+  }
+
   public ShardLimits limits() {
     return limits;
   }
@@ -448,7 +459,7 @@ public final class Shard {
 
   /** Whether this command may run just now; otherwise the client waits for {@code resume}. */
   public boolean admits(@Nullable CommandSpec spec, ClientState client) {
-    if (spec != null && limits.catalog != null && limits.catalog.delays(spec)) {
+    if (spec != null && services.catalog() != null && services.catalog().delays(spec)) {
       return false;
     }
     if (spec != null && delayed != null && delayed.test(spec)) {

@@ -23,12 +23,21 @@ final class StateCheck {
   private final Keyspaces keyspaces;
   private final ShardLimits limits;
   private final MemoryBudget budget;
+  private NodeServices services = NodeServices.NONE;
   private ShardState state = ShardState.LOADING;
 
   StateCheck(Keyspaces keyspaces, ShardLimits limits, MemoryBudget budget) {
     this.budget = budget;
     this.keyspaces = keyspaces;
     this.limits = limits;
+  }
+
+  void install(NodeServices newServices) {
+    services = newServices;
+  }
+
+  NodeServices services() {
+    return services;
   }
 
   void enter(ShardState newState) {
@@ -50,7 +59,7 @@ final class StateCheck {
     boolean fillsAllShards = limits.maxMemoryBytes > 0 && limits.maxMemoryBytes < NO_ROOM_BYTES;
     return isFull
             && !fillsAllShards
-            && limits.spanning instanceof SpanningPort spanning
+            && services.spanning() instanceof SpanningPort spanning
             && spanning.leavesMemoryCheckToOthers(spec, args, client)
         ? null
         : refusal;
@@ -96,7 +105,7 @@ final class StateCheck {
 
   /** A replica accepts changes of users, because the catalog forwards them. */
   private boolean writesOnlyCatalog(CommandSpec spec, ClientState client) {
-    if (limits.catalog == null || !limits.catalog.handlesChanges()) {
+    if (services.catalog() == null || !services.catalog().handlesChanges()) {
       return false;
     }
     if (!spec.isExec()) {
@@ -138,14 +147,14 @@ final class StateCheck {
 
   /** Whether the data are a source's that can't be reached, and must not be read then. */
   boolean isStale() {
-    return followsSource() && !limits.servesStaleData && !limits.linkedToSource.getAsBoolean();
+    return followsSource() && !limits.servesStaleData && !services.linkedToSource().getAsBoolean();
   }
 
   /** Whether this is a primary with too few replicas to take a write. */
   boolean lacksReplicas() {
     return limits.replicasToWrite > 0
         && state == ShardState.LEADING
-        && limits.replicasOnline.getAsInt() < limits.replicasToWrite;
+        && services.replicasOnline().getAsInt() < limits.replicasToWrite;
   }
 
   /** What keeps the commands of a script from writing. */

@@ -109,7 +109,7 @@ public record MemberOperations(
     }
     return onPrimary(
         () -> {
-          CatalogPort catalog = durable.shard().limits().catalog;
+          CatalogPort catalog = durable.shard().services().catalog();
           if (catalog == null) {
             throw new AdminException(Reason.FAILED_PRECONDITION, "this node has no catalog");
           }

@@ -77,7 +77,7 @@ public record SnapshotOperations(
   boolean pauseTransactions(long durationMs) {
     return invoker.call(
         () -> {
-          SpanningPort transactions = durable.shard().limits().spanning;
+          SpanningPort transactions = durable.shard().services().spanning();
           if (transactions != null) {
             transactions.pause(durationMs);
           }

@@ -151,7 +151,7 @@ public record StatusReader(
   }
 
   private CatalogInfo.Builder catalog() {
-    CatalogPort port = shard.limits().catalog;
+    CatalogPort port = shard.services().catalog();
     if (port == null) {
       return CatalogInfo.newBuilder()
           .setFeatureVersion(shard.keyspaces().features().current().number());

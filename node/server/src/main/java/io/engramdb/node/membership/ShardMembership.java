@@ -106,7 +106,7 @@ public record ShardMembership(
 
   @Override
   public CompletableFuture<Boolean> removeShard(String id) {
-    CatalogPort catalog = durable.shard().limits().catalog;
+    CatalogPort catalog = durable.shard().services().catalog();
     return catalog == null ? refused("this node belongs to no cluster") : catalog.removeShard(id);
   }
 

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.security.NodeTrust;
 import io.engramdb.node.security.UserRegistry;
@@ -48,7 +49,7 @@ public final class RelayHost implements Relay.Handshake {
       BooleanSupplier localOnly) {}
 
   final Parts parts;
-  final ShardScope scope;
+  public final EndpointScope scope;
   private final Map<Long, RelayedSession> attached = new HashMap<>();
 
   /**
@@ -60,7 +61,6 @@ public final class RelayHost implements Relay.Handshake {
   public RelayHost(Parts parts) {
     this.parts = parts;
     scope = new ShardScope(parts);
-    parts.shard().limits().endpointScope = scope;
     parts.scheduler().schedule(this::sendHeartbeats, HEARTBEAT_MS);
   }
 

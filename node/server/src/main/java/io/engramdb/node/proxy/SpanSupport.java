@@ -36,7 +36,7 @@ final class SpanSupport {
 
   /** Whether requests may span shards. Only then do all primaries know the controls for that. */
   boolean isAvailable() {
-    SpanningPort port = shard.limits().spanning;
+    SpanningPort port = shard.services().spanning();
     return endpoint.clusterMode() && port != null && port.isAvailable();
   }
 
@@ -87,7 +87,7 @@ final class SpanSupport {
   }
 
   private boolean isOutdated() {
-    CatalogPort catalog = shard.limits().catalog;
+    CatalogPort catalog = shard.services().catalog();
     return endpoint.clusterMode()
         && (shard.state() == ShardState.LOADING
             || shard.state() == ShardState.CATCHING_UP

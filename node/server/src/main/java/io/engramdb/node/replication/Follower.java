@@ -52,7 +52,6 @@ public final class Follower implements AutoCloseable {
     this.scheduler = scheduler;
     this.node = node;
     this.clock = clock;
-    shard.limits().linkedToSource = this::isLinked;
   }
 
   /** Begins to follow, or ends it; to be called again and again. */
@@ -109,7 +108,7 @@ public final class Follower implements AutoCloseable {
     return present == null || !present.runner.isWanted() ? null : present.reader.status();
   }
 
-  private boolean isLinked() {
+  public boolean isLinked() {
     SourceStatus status = status();
     return status != null && status.link() == SourceStatus.Link.CONNECTED;
   }

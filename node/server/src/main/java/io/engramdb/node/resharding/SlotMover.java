@@ -154,7 +154,12 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       SlotSet wanted, ClusterView view, long appliedIndex, SlotImportCheck.Refusal refusal) {
     Move move =
         SlotImportCheck.newMove(
-            wanted, view, shard.keyspaces().slots(), appliedIndex, shard.limits().catalog, refusal);
+            wanted,
+            view,
+            shard.keyspaces().slots(),
+            appliedIndex,
+            shard.services().catalog(),
+            refusal);
     shard.beginTurn();
     shard.replicated().decideSlots(ShardSlots.words(view.ownShard().slots(), null, move, false));
     begin(move);
@@ -447,7 +452,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
           if (refusal != null) {
             throw new IOException(refusal);
           }
-          CatalogPort catalog = shard.limits().catalog;
+          CatalogPort catalog = shard.services().catalog();
           if (catalog != null && catalog.awaitsFirstCopy()) {
             // No key may arrive before the users that protect it.
             return false;
@@ -575,7 +580,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     return ask(
         task,
         () ->
-            shard.limits().catalog instanceof CatalogPort catalog
+            shard.services().catalog() instanceof CatalogPort catalog
                 && catalog.state().removedShards().contains(source)
                 && node.others().stream().noneMatch(other -> other.id().equals(source)));
   }

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the catalog to a shard. A node that belongs to no cluster has none. */
 @NullMarked
@@ -29,7 +30,7 @@ final class CatalogAssembly {
 
   private CatalogAssembly() {}
 
-  static void install(
+  static @Nullable CatalogService install(
       ShardContext context,
       StorageAssembly storage,
       PeerAssembly peers,
@@ -42,7 +43,7 @@ final class CatalogAssembly {
     LogFeatures.follow(storage.shard().keyspaces().features(), storage.log(), context.scheduler());
     if (configuration.text("cluster-id").isEmpty()) {
       FeatureLog.raiseAlone(storage.shard(), context.scheduler(), replayers);
-      return;
+      return null;
     }
 
     CatalogTransport transport =
@@ -62,7 +63,6 @@ final class CatalogAssembly {
     UserRegistry users = clients.users();
     CatalogService catalog =
         new CatalogService(shard, context.scheduler(), users, configuration, topology, transport);
-    shard.limits().catalog = catalog;
     users.settings().catalogSetsPassword = catalog::handlesChanges;
     users.listen(
         (account, before, after) -> {
@@ -78,6 +78,7 @@ final class CatalogAssembly {
         .onShardThread(
             List.of(CatalogTransport.TYPE), (_, frame) -> catalog.receivedFromCluster(frame));
     context.tasks().add(catalog::tick);
+    return catalog;
   }
 
   static void disconnect(UserAccount account, SessionRegistry sessions, ShardScheduler scheduler) {

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the shard serve the endpoints of its cluster, and builds its own if it has a port for it.
+ *
+ * @param sessions serves connections to {@code endpoint-port}; null if there is none
  */
 @NullMarked
-final class EndpointAssembly {
-  private EndpointAssembly() {}
+record EndpointAssembly(RelayHost host, @Nullable SessionFactory sessions) {
 
-  /** Returns the factory for connections to {@code endpoint-port}, or null if there is none. */
-  static @Nullable SessionFactory install(
+  static EndpointAssembly install(
       ShardContext context,
       StorageAssembly storage,
       PeerAssembly peers,
@@ -46,7 +46,7 @@ final class EndpointAssembly {
     MemberNames names = new MemberNames(() -> storage.members().now().members(), peers.news());
     context.tasks().add(names::refresh);
     if (configuration.number("endpoint-port") == 0 || context.isSnapshotter()) {
-      return null;
+      return new EndpointAssembly(host, null);
     }
     EventLoop loop = context.threads().loop().next();
     // Links go to the client= port of a node, which may be the plain one of two.
@@ -72,6 +72,7 @@ final class EndpointAssembly {
                     () -> configuration.number("endpoint-timeout-ms"),
                     configuration::flag),
             loop)
+        .thenApply(service -> new EndpointAssembly(host, service))
         .join();
   }
 

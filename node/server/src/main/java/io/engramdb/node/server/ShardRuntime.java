@@ -4,16 +4,18 @@ import io.engramdb.node.admin.AdminBackend;
 import io.engramdb.node.admin.AdminListener;
 import io.engramdb.node.admin.StatusReader;
 import io.engramdb.node.base.BuildInfo;
+import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.monitoring.MonitoringPages;
 import io.engramdb.node.net.RespServer;
-import io.engramdb.node.net.SessionFactory;
+import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.ShardScheduler;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,11 +70,10 @@ final class ShardRuntime {
     encryption = EncryptionAssembly.create(context, storage, peers);
     replication = ReplicationAssembly.create(context, storage, clients);
     ShardPicture status = newStatus();
-    storage.shard().limits().replicasOnline = status::replicasOnline;
     backups.connect(context, storage, peers.asPeers(context, storage, status));
     slots =
         SlotAssembly.create(context, storage, peers, clients, replication.sources(), status, tls);
-    CatalogAssembly.install(context, storage, peers, clients, status.shardId());
+    var catalog = CatalogAssembly.install(context, storage, peers, clients, status.shardId());
     ShardOperations control =
         new ShardOperations(
             storage.durable(),
@@ -102,9 +103,8 @@ final class ShardRuntime {
     // From here on the event loop uses the memory budget: register gauges above this line.
     RespServer server = clients.newServer(context);
     clients.allowList().subscribe(server::admitOnly);
-    SessionFactory endpoint =
-        EndpointAssembly.install(context, storage, peers, clients, status, server, tls);
-    ports = new ClientPorts(context.scope(), context.budget(), server, tls, endpoint);
+    var endpoint = EndpointAssembly.install(context, storage, peers, clients, status, server, tls);
+    ports = new ClientPorts(context.scope(), context.budget(), server, tls, endpoint.sessions());
     sharedPort =
         new SharedPortService(
             context.configuration(),
@@ -114,10 +114,24 @@ final class ShardRuntime {
             storage.shard().keyspaces().features(),
             server,
             tls,
-            endpoint);
+            endpoint.sessions());
     monitoring =
         MonitoringAssembly.create(
             context, storage, peers, status, commands.services(), server, tls);
+    startShard(catalog, endpoint, status);
+  }
+
+  private void startShard(
+      @Nullable CatalogPort catalog, EndpointAssembly endpoint, ShardPicture status) {
+    NodeServices services =
+        new NodeServices(
+            catalog,
+            endpoint.host().scope,
+            commands.transactions(),
+            storage.spoolSpace(context),
+            status::replicasOnline,
+            replication.follower()::isLinked);
+    storage.shard().start(commands.commands(), services);
   }
 
   private ShardPicture newStatus() {
@@ -137,7 +151,6 @@ final class ShardRuntime {
 
   /** Accepts clients, which get -LOADING. A port conflict fails here, before a log is created. */
   void listen() throws IOException {
-    storage.shard().start(commands.commands());
     ConfigBindings.bind(context, storage, clients);
     context.tasks().start();
     ports.bind();

@@ -100,10 +100,6 @@ record StorageAssembly(
                 snapshots,
                 failure -> fail(context, failure, requestRestart),
                 context.budget()));
-    durable.shard().limits().spoolSpace =
-        new SpoolSpace(
-            Path.of(configuration.text("dir")),
-            () -> diskWatch.freeBytes() - diskWatch.reserveBytes() / 2);
     return new StorageAssembly(
         log, records, members, limits, snapshots, durable, diskWatch, overflow);
   }
@@ -125,6 +121,12 @@ record StorageAssembly(
         durable,
         status,
         () -> members.now().members());
+  }
+
+  SpoolSpace spoolSpace(ShardContext context) {
+    return new SpoolSpace(
+        Path.of(context.configuration().text("dir")),
+        () -> diskWatch.freeBytes() - diskWatch.reserveBytes() / 2);
   }
 
   Shard shard() {

@@ -59,7 +59,7 @@ public final class PeerShards implements Shards {
 
   @Override
   public boolean isRemoved(String other) {
-    CatalogPort catalog = shard.limits().catalog;
+    CatalogPort catalog = shard.services().catalog();
     return catalog != null && catalog.state().removedShards().contains(other);
   }
 

@@ -96,7 +96,6 @@ public final class Transactions implements SpanningPort {
 
     records.listen(this::recordsChanged);
     shard.join(new RoleListener());
-    shard.limits().spanning = this;
   }
 
   /** Ends the threads that run scripts. Any thread. */

@@ -9,6 +9,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.net.RespWriters;
 import io.engramdb.node.script.ScriptHost;
+import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.Workers;
 import io.engramdb.node.transaction.Transactions;
 import io.engramdb.node.transaction.common.Host;
@@ -45,11 +46,12 @@ final class DraftingShard {
   }
 
   DraftingShard(ScriptHost scripts, boolean flash, boolean cluster) {
-    this(scripts, flash, cluster, HEAP_BYTES);
+    this(scripts, flash, cluster, HEAP_BYTES, NodeServices.NONE);
   }
 
-  DraftingShard(ScriptHost scripts, boolean flash, boolean cluster, long heapBytes) {
-    node = new MeteredShard(heapBytes, cluster, scripts, () -> random.nextLong(), flash);
+  DraftingShard(
+      ScriptHost scripts, boolean flash, boolean cluster, long heapBytes, NodeServices services) {
+    node = new MeteredShard(heapBytes, cluster, scripts, () -> random.nextLong(), flash, services);
     Host host =
         new Host(
             node.shard,

@@ -36,6 +36,7 @@ import io.engramdb.node.session.Session;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.CommandSet;
 import io.engramdb.node.shard.EffectLog;
+import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.ReplayExecutor;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
@@ -87,12 +88,17 @@ final class MeteredShard {
   private int dataRecords;
 
   MeteredShard(long heapBytes, boolean cluster, ScriptHost scripts) {
-    this(heapBytes, cluster, scripts, new SplittableRandom(1), false);
+    this(heapBytes, cluster, scripts, new SplittableRandom(1), false, NodeServices.NONE);
   }
 
   /** With {@code flash}, every value moves to flash after each command. */
   MeteredShard(
-      long heapBytes, boolean cluster, ScriptHost scripts, RandomGenerator random, boolean flash) {
+      long heapBytes,
+      boolean cluster,
+      ScriptHost scripts,
+      RandomGenerator random,
+      boolean flash,
+      NodeServices node) {
     budget = new MemoryBudget(heapBytes);
     keyspaces = cluster ? new Keyspaces(1, SlotHash::slotOf) : new Keyspaces(16, null);
     Features.installed().attach(keyspaces).features().set(FeatureVersion.LATEST);
@@ -145,7 +151,7 @@ final class MeteredShard {
             hub,
             () -> new SentinelView("shard", false, VIEW, Map.of(), true, 2, 1000));
     users.speakOf(table);
-    shard.start(CommandSet.of(table));
+    shard.start(CommandSet.of(table), node);
     shard.enter(ShardState.CATCHING_UP);
     shard.enter(ShardState.WAITING_OUT);
     shard.lead(EPOCH, null);

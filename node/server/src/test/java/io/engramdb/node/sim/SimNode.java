@@ -22,6 +22,8 @@ import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.Session;
 import io.engramdb.node.session.SessionRegistry;
+import io.engramdb.node.shard.CommandSet;
+import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
@@ -50,6 +52,9 @@ final class SimNode {
   private final DurabilitySettings settings;
   private final Random random;
   private final Set<SimConnection> connections = new LinkedHashSet<>();
+
+  /** Set while the world builds the commands of a new process. */
+  NodeServices services = NodeServices.NONE;
 
   private SimScheduler scheduler;
   private SimWorkers workers;
@@ -192,7 +197,8 @@ final class SimNode {
                 snapshots == null ? null : snapshots.settings(this, mine, random),
                 cause -> world.fatal(this, cause),
                 new MemoryBudget(heapBytes)));
-    durable.shard().start(world.commands(this));
+    CommandSet commands = world.commands(this);
+    durable.shard().start(commands, services);
     if (world.losses() != null) {
       durable.shard().lossWindow().setMaxLagMs(world.losses().maxLagMs());
     }

@@ -11,6 +11,7 @@ import io.engramdb.node.net.RespWriters;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.session.ReplicaReads;
+import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.transaction.Transactions;
 import io.engramdb.node.transaction.common.Host;
@@ -67,7 +68,7 @@ final class SimTransactionNode implements Shards, EndpointScope {
     transactions =
         new Transactions(
             host, slots.slotCheck(), node.durable()::exportsSlots, new SplittableRandom(seed));
-    shard.limits().endpointScope = this;
+    node.services = new NodeServices(null, this, transactions, null, () -> 0, () -> false);
     // The process has no sessions yet.
     scheduler.execute(this::serveReplicaReads);
   }

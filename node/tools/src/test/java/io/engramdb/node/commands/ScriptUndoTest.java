@@ -21,6 +21,7 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.SnapshotWalk;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.script.ScriptHost;
+import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.ReplayExecutor;
 import io.engramdb.node.shard.StepRunner;
 import io.engramdb.snapshot.rdb.RdbDigest;
@@ -178,7 +179,16 @@ class ScriptUndoTest {
 
   /** Makes memory short whenever a log is charged to the budget. Returns the count of spools. */
   private AtomicInteger lackMemoryForLogs(Path directory, long diskBytes) {
-    primary = withReplica(new DraftingShard(scripts, false, false, 32 << 20));
+    AtomicInteger spools = new AtomicInteger();
+    SpoolSpace space =
+        new SpoolSpace(
+            directory,
+            () -> {
+              spools.incrementAndGet();
+              return diskBytes;
+            });
+    NodeServices services = new NodeServices(null, null, null, space, () -> 0, () -> false);
+    primary = withReplica(new DraftingShard(scripts, false, false, 32 << 20, services));
     MeteredShard node = primary.node;
     node.budget.track(
         Use.CLIENTS,
@@ -186,14 +196,6 @@ class ScriptUndoTest {
             node.budget.usedBytes(Use.TEMPORARY) > node.shard.memory().reservedBytes()
                 ? node.budget.capacityBytes()
                 : 0);
-    AtomicInteger spools = new AtomicInteger();
-    node.shard.limits().spoolSpace =
-        new SpoolSpace(
-            directory,
-            () -> {
-              spools.incrementAndGet();
-              return diskBytes;
-            });
     return spools;
   }
 

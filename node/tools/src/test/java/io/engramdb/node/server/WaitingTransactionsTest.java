@@ -232,7 +232,7 @@ class WaitingTransactionsTest {
             .node(node)
             .onShard(
                 shard ->
-                    ((Transactions) Objects.requireNonNull(shard.limits().spanning))
+                    ((Transactions) Objects.requireNonNull(shard.services().spanning()))
                         .handle(request.build()))
             .join();
     assertEquals(Reply.Status.OK, reply.getStatus(), reply::toString);

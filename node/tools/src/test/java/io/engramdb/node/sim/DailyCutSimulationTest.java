@@ -147,7 +147,7 @@ class DailyCutSimulationTest {
                     .shards()
                     .forEach(
                         shard ->
-                            Objects.requireNonNull(shard.leading().shard().limits().spanning)
+                            Objects.requireNonNull(shard.leading().shard().services().spanning())
                                 .pause(0)));
       }
       days.breakMs = 2;

@@ -154,7 +154,7 @@ public final class CutPrimary {
 
   private void setPause(long durationMs) {
     paused = durationMs > 0;
-    SpanningPort transactions = shard.limits().spanning;
+    SpanningPort transactions = shard.services().spanning();
     if (transactions != null) {
       transactions.pause(durationMs);
     }
