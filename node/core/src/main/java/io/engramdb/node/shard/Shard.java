@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -573,6 +574,28 @@ public final class Shard {
   }
 
   // --- turns
+
+  /**
+   * Runs work that no client has sent in a turn, and ends its run, so that its messages leave with
+   * its record. Not within a command, whose session ends the run.
+   */
+  public <T extends @Nullable Object> T callInTurn(Supplier<T> work) {
+    beginTurn();
+    try {
+      return work.get();
+    } finally {
+      runEnded();
+    }
+  }
+
+  /** As {@link #callInTurn}, for work without a result. */
+  public void runInTurn(Runnable work) {
+    this.<@Nullable Void>callInTurn(
+        () -> {
+          work.run();
+          return null;
+        });
+  }
 
   /** Must be called before a command runs; the turn ends after what the thread does now. */
   public void beginTurn() {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies commands to a primary in batches: one runs on the shard thread while the loading thread
@@ -114,16 +115,23 @@ public final class BatchLoader {
         scheduler.schedule(() -> run(step, batch, done), RETRY_MS);
         return;
       }
-      shard.beginTurn();
-      try {
-        step.run(batch);
-      } finally {
-        shard.runEnded();
-        shard.serveBlocked();
+      IOException failure = shard.callInTurn(() -> failureOf(step, batch));
+      shard.serveBlocked();
+      if (failure != null) {
+        throw failure;
       }
       done.complete(null);
     } catch (IOException e) {
       done.completeExceptionally(e);
+    }
+  }
+
+  private static @Nullable IOException failureOf(Step step, List<Effect> batch) {
+    try {
+      step.run(batch);
+      return null;
+    } catch (IOException e) {
+      return e;
     }
   }
 

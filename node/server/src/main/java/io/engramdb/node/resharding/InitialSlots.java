@@ -44,7 +44,7 @@ public final class InitialSlots {
         slots = free;
       }
     }
-    shard.beginTurn();
-    shard.replicated().decideSlots(ShardSlots.words(slots, null, null, false));
+    List<String> words = ShardSlots.words(slots, null, null, false);
+    shard.runInTurn(() -> shard.replicated().decideSlots(words));
   }
 }

@@ -88,9 +88,7 @@ final class LibraryCopy {
   private static @Nullable CommandError run(
       Shard shard, Provenance provenance, String subcommand, Bytes argument) {
     Effect command = new Effect(0, new byte[][] {FUNCTION, ascii(subcommand), argument.array()});
-    shard.beginTurn();
-    CommandError error = shard.replicated().runFor(provenance, List.of(command), shard.nowMs());
-    shard.runEnded();
-    return error;
+    return shard.callInTurn(
+        () -> shard.replicated().runFor(provenance, List.of(command), shard.nowMs()));
   }
 }

@@ -160,10 +160,13 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
             appliedIndex,
             shard.services().catalog(),
             refusal);
-    shard.beginTurn();
-    shard.replicated().decideSlots(ShardSlots.words(view.ownShard().slots(), null, move, false));
-    begin(move);
-    shard.runEnded();
+    shard.runInTurn(
+        () -> {
+          shard
+              .replicated()
+              .decideSlots(ShardSlots.words(view.ownShard().slots(), null, move, false));
+          begin(move);
+        });
     return move;
   }
 
@@ -225,8 +228,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
     StateChange dependency =
         sourceIndex < 0 ? null : dependencyOn(task.move().shard(), sourceIndex);
     if (dependency != null) {
-      shard.beginTurn();
-      shard.replicated().changeStates(List.of(dependency));
+      shard.runInTurn(() -> shard.replicated().changeStates(List.of(dependency)));
     }
   }
 
@@ -356,9 +358,8 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
 
   private void decide(SlotSet owned, @Nullable Move arriving, boolean taken) {
     Move leaving = shard.keyspaces().slots().leaving();
-    shard.beginTurn();
-    shard.replicated().decideSlots(ShardSlots.words(owned, leaving, arriving, taken));
-    shard.runEnded();
+    shard.runInTurn(
+        () -> shard.replicated().decideSlots(ShardSlots.words(owned, leaving, arriving, taken)));
   }
 
   // --- keys that belong elsewhere
@@ -396,10 +397,9 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
       cursor = keys.scanBeyond(kept, cursor, words::add);
     } while (cursor != 0 && words.size() <= REMOVED_AT_ONCE && scheduler.nanoTime() < endNs);
     if (words.size() > 1) {
-      shard.beginTurn();
       Effect del = new Effect(keys.index(), words.toArray(byte[][]::new));
-      shard.replicated().runFor(Provenance.SLOT_CLEANUP, List.of(del), shard.nowMs());
-      shard.runEnded();
+      shard.runInTurn(
+          () -> shard.replicated().runFor(Provenance.SLOT_CLEANUP, List.of(del), shard.nowMs()));
     }
     remove();
   }

@@ -84,9 +84,11 @@ final class RegionCopy {
     }
     local.requirePrimary();
     Shard shard = local.shard();
-    shard.beginTurn();
-    shard.replicated().changeStates(List.of(local.copyProgress().adding(group, SlotSet.NONE)));
-    shard.runEnded();
+    shard.runInTurn(
+        () ->
+            shard
+                .replicated()
+                .changeStates(List.of(local.copyProgress().adding(group, SlotSet.NONE))));
   }
 
   private CompletableFuture<Void> copy(RegionGroup group, SlotSet missing) {

@@ -164,11 +164,10 @@ final class DocumentDeleter {
     }
     deleted += words.size() - 1;
     Shard shard = context.shard();
-    shard.beginTurn();
     EffectReader.Effect deletion = new EffectReader.Effect(0, words.toArray(byte[][]::new));
     CommandError failure =
-        shard.replicated().runFor(Provenance.CLIENT, List.of(deletion), shard.nowMs());
-    shard.runEnded();
+        shard.callInTurn(
+            () -> shard.replicated().runFor(Provenance.CLIENT, List.of(deletion), shard.nowMs()));
     shard.serveBlocked();
     return failure;
   }

@@ -179,7 +179,7 @@ final class BlockedCommand {
     command = command.with(blocked.again(), true);
     if (!hasBlocked) {
       hasBlocked = true;
-      deadlineMs = Math.min(deadlineMs, announce(blocked));
+      deadlineMs = Math.min(deadlineMs, host.shard().callInTurn(() -> announce(blocked)));
     }
     if (!endsInsteadOfWaiting()) {
       await(blocked);
@@ -197,12 +197,10 @@ final class BlockedCommand {
 
   /** The endpoint keeps the deadline, and brings it along if it repeats the request. */
   private long announce(Answer.Blocked blocked) {
-    host.shard().beginTurn();
     long nowMs = host.shard().nowMs();
     long wantedMs = blocked.timeoutMs() < 0 ? Long.MAX_VALUE : nowMs + blocked.timeoutMs();
     KeyWait wait = new KeyWait(blocked.again(), 0, 0, ValueType.LIST, false, wantedMs);
     long givenMs = onBlocking.apply(wait).deadlineMs();
-    host.shard().runEnded();
     return givenMs == Long.MAX_VALUE ? givenMs : host.clockMs() + (givenMs - nowMs);
   }
 

@@ -73,15 +73,15 @@ public final class MessageOrder {
 
   /** The receiver's side of {@link #publishOn}. */
   public CompletableFuture<Reply> publishHere(List<Event> messages) {
-    host.shard().beginTurn();
-    for (Event message : messages) {
-      host.hub()
-          .publish(
-              true,
-              Bytes.wrap(message.getChannel().toByteArray()),
-              message.getPayload().toByteArray());
-    }
-    host.shard().runEnded();
+    host.shard().runInTurn(() -> messages.forEach(this::publishSharded));
     return CompletableFuture.completedFuture(Messages.reply(Reply.Status.OK));
+  }
+
+  private void publishSharded(Event message) {
+    host.hub()
+        .publish(
+            true,
+            Bytes.wrap(message.getChannel().toByteArray()),
+            message.getPayload().toByteArray());
   }
 }

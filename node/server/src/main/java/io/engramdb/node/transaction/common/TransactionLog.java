@@ -93,12 +93,13 @@ public final class TransactionLog {
 
   /** Publishes a transaction's keyspace events, and ends the run. */
   public void publish(List<Event> events) {
-    for (Event event : events) {
-      host.hub()
-          .publishEvent(
-              Bytes.wrap(event.getChannel().toByteArray()), event.getPayload().toByteArray());
-    }
-    shard.runEnded();
+    shard.runInTurn(() -> events.forEach(this::publishEvent));
+  }
+
+  private void publishEvent(Event event) {
+    host.hub()
+        .publishEvent(
+            Bytes.wrap(event.getChannel().toByteArray()), event.getPayload().toByteArray());
   }
 
   /** Only a primary checks these rules, so that no stored log can keep a member from starting. */

@@ -44,10 +44,13 @@ final class AttemptMessages {
 
   /** The decision is the newest record, for which the hub holds the messages back. */
   void decided(Host host) {
+    host.shard().runInTurn(() -> publishLocal(host));
+  }
+
+  private void publishLocal(Host host) {
     for (Message message : local) {
       host.hub().publish(message.sharded(), message.request().bytes(1), message.request().copy(2));
     }
-    host.shard().runEnded();
   }
 
   /** Passes the decision's index on once the participants may apply it and release their keys. */

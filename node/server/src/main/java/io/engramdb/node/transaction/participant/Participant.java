@@ -62,7 +62,6 @@ public final class Participant {
       return answer(Status.LOST);
     }
     if (draft.writes.getEventsCount() > 0) {
-      shard.beginTurn();
       log.publish(draft.writes.getEventsList());
     }
     return shard

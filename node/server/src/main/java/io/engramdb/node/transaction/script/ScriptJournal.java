@@ -65,8 +65,7 @@ final class ScriptJournal implements ScriptRunner.Journal {
 
   /** As {@link #report}, where no reply follows. */
   void reportEarly() {
-    report();
-    host.shard().runEnded();
+    host.shard().runInTurn(this::report);
   }
 
   @Override
