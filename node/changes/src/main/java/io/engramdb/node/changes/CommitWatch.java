@@ -1,7 +1,7 @@
 package io.engramdb.node.changes;
 
-import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.extension.ShardLog;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +15,7 @@ final class CommitWatch {
   private record Waiter(BooleanSupplier condition, CompletableFuture<Boolean> result) {}
 
   private final ServerFeature.Host host;
-  private final DurableShard durable;
+  private final ShardLog durable;
   private final Set<Waiter> waiters = new LinkedHashSet<>();
   private boolean scheduled;
 
@@ -40,7 +40,7 @@ final class CommitWatch {
       }
     }
     if (!waiters.isEmpty()) {
-      durable.log().expediteDelivery();
+      durable.expediteDelivery();
     }
   }
 
@@ -55,7 +55,7 @@ final class CommitWatch {
     }
     Waiter waiter = new Waiter(condition, new CompletableFuture<>());
     waiters.add(waiter);
-    durable.log().expediteDelivery();
+    durable.expediteDelivery();
     host.scheduler().schedule(() -> end(waiter, false), timeoutMs);
     return waiter.result();
   }

@@ -69,7 +69,7 @@ final class Retention {
     }
     loaded |= host.shard().state().showsData();
     long nowMs = host.shard().time().steadyMs();
-    long records = host.shard().replay().appliedRecords();
+    long records = host.durable().appliedRecords();
     if (loaded && records != tickRecords) {
       samples.add(new Sample(nowMs, tickIndex));
     }

@@ -56,7 +56,7 @@ final class ShardCalls {
   }
 
   boolean isRemoved(String shard) {
-    CatalogPort catalog = host.shard().services().catalog();
+    CatalogPort catalog = host.shard().catalog();
     return peers.route(shard) == null
         && catalog != null
         && catalog.state().removedShards().contains(shard);
@@ -107,7 +107,7 @@ final class ShardCalls {
   }
 
   private boolean mayExist(Part part) {
-    CatalogPort catalog = host.shard().services().catalog();
+    CatalogPort catalog = host.shard().catalog();
     ClusterView view = peers.view();
     return view != null
         && (part.incarnation() == null

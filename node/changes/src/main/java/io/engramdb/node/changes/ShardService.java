@@ -11,12 +11,12 @@ import io.engramdb.node.changes.v1.ShardRequest.Source;
 import io.engramdb.node.checkpoint.Genesis;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.config.StorageNames;
-import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.extension.ShardLog;
 import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.peer.CallType;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.time.ClockHistory;
 import io.engramdb.snapshot.time.Eras;
@@ -48,7 +48,7 @@ final class ShardService implements AutoCloseable {
   private final ServerFeature.Host host;
   private final CallType<ShardRequest, ShardReply> call;
   private final ScanOutput.@Nullable Factory outputs;
-  private final DurableShard durable;
+  private final ShardLog durable;
   private final CommittedLog log;
   private final CommitWatch commits;
   private final ReaderPins pins;
@@ -73,7 +73,7 @@ final class ShardService implements AutoCloseable {
     this.outputs = outputs;
     call = new CallType<>(callName, ShardRequest.parser(), ShardReply.parser());
     durable = host.durable();
-    log = CommittedLog.of(durable.log());
+    log = durable.committed();
     commits = new CommitWatch(host);
     pins = new ReaderPins(host.scheduler(), durable::retain);
     exports = new Exports(host);
@@ -145,7 +145,7 @@ final class ShardService implements AutoCloseable {
   }
 
   /** Returns those of the slots that the shard owns, unless it has none or this is no primary. */
-  static SlotSet ownedOnPrimary(Shard shard, SlotSet wanted) {
+  static SlotSet ownedOnPrimary(FeatureShard shard, SlotSet wanted) {
     if (shard.state() != ShardState.LEADING) {
       throw Refusal.retry("its primary is changing");
     }
@@ -157,7 +157,7 @@ final class ShardService implements AutoCloseable {
   }
 
   private CompletableFuture<ShardReply> locate(Part part, UUID incarnation) {
-    Shard shard = host.shard();
+    FeatureShard shard = host.shard();
     SlotSet slots = ownedOnPrimary(shard, part.slots());
     long slotsVersion = shard.keyspaces().slots().version();
     return commits
@@ -169,12 +169,11 @@ final class ShardService implements AutoCloseable {
               }
               // The applied index is later only if it lies inside a split batch.
               long index = shard.committedBatchIndex();
-              Integer checksum =
-                  index == durable.appliedIndex() ? shard.replay().runningChecksum() : null;
+              Integer checksum = index == durable.appliedIndex() ? durable.runningChecksum() : null;
               Part placed = part.placed(incarnation, new Position(index + 1, 0, checksum), slots);
               return ShardReply.newBuilder()
                   .setPart(placed.toData())
-                  .setLastWriteMs(shard.replay().logTime())
+                  .setLastWriteMs(durable.logTime())
                   .build();
             });
   }
@@ -224,7 +223,7 @@ final class ShardService implements AutoCloseable {
     if (request.getSource() == Source.LOG) {
       return work(logWorkers, request, memory -> scan.run(part, local, memory));
     }
-    int lastChecksum = host.shard().replay().runningChecksum();
+    int lastChecksum = durable.runningChecksum();
     return work(
         logWorkers,
         request,
@@ -332,10 +331,7 @@ final class ShardService implements AutoCloseable {
 
     Scan(ShardRequest request) {
       this.request = request;
-      ownClock =
-          request.getKind() == Kind.SEEK
-              ? host.shard().replay().clock().history()
-              : ClockHistory.NONE;
+      ownClock = request.getKind() == Kind.SEEK ? durable.clockHistory() : ClockHistory.NONE;
     }
 
     private EventFilter filter(Part part, CallMemory memory) {

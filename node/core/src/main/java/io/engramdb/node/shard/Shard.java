@@ -109,6 +109,7 @@ public final class Shard {
   private final Upkeep upkeep;
   private final @Nullable ShardTier tier;
   private final NodeMetrics metrics;
+  private final FeatureShard forFeatures;
   private final Runnable endTurnTask = this::endTurn;
 
   private CommandSet commands = CommandSet.EMPTY;
@@ -176,6 +177,7 @@ public final class Shard {
             scheduler,
             () -> !hasBudget() || listener.hasReplayBacklog(),
             () -> listener.awaitsPromotion());
+    forFeatures = new FeatureShard(this);
     nowMs = clock.readMs();
   }
 
@@ -263,6 +265,10 @@ public final class Shard {
   }
 
   // --- what it is made of
+
+  public FeatureShard forFeatures() {
+    return forFeatures;
+  }
 
   public CommandTable commandTable() {
     return commands.table();

@@ -49,7 +49,7 @@ final class RecordingRegion implements OperationSink {
     this.id = id;
     this.shard = shard;
     shard.keyspaces().features().set(FeatureVersion.LATEST);
-    recorder = new Recorder(shard.shard(), id, this);
+    recorder = new Recorder(shard.shard().forFeatures(), id, this);
     shard.shard().recordOperations(recorder);
     runner = OperationRunner.live(shard.shard());
   }

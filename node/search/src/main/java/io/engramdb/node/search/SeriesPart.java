@@ -16,8 +16,8 @@ import io.engramdb.node.search.fanout.Part;
 import io.engramdb.node.search.fanout.RetryException;
 import io.engramdb.node.search.fanout.v1.PartRequest;
 import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ReadConfirmer;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.timeseries.Effort;
 import io.engramdb.node.timeseries.LabelQuery;
@@ -54,7 +54,7 @@ record SeriesPart(SearchNode node, LabelQuery query, int database, QueryBudget b
   @Override
   public CompletableFuture<Part.Local<Matches>> runHere(boolean onReplica) {
     Selection selection = new Selection(query, this);
-    Shard shard = node.host().shard();
+    FeatureShard shard = node.host().shard();
     return CompletableFuture.completedFuture(selection)
         .thenComposeAsync(
             _ -> {
@@ -71,7 +71,7 @@ record SeriesPart(SearchNode node, LabelQuery query, int database, QueryBudget b
   }
 
   /** Returns the slots that the selection covers. */
-  private SlotSet select(Shard shard, Selection selection) {
+  private SlotSet select(FeatureShard shard, Selection selection) {
     Keyspaces keyspaces = shard.keyspaces();
     if (!node.knowsOwnSlots()
         || keyspaces.source().isLoading()

@@ -203,7 +203,11 @@ final class SearchWorld implements AutoCloseable {
     indexes.put(
         node,
         new ShardIndexes(
-            node.shard(), new Loop(node.scheduler()), directory, new Disk(), () -> KeyRing.EMPTY));
+            node.shard().forFeatures(),
+            new Loop(node.scheduler()),
+            directory,
+            new Disk(),
+            () -> KeyRing.EMPTY));
   }
 
   /** Restarts a node, which learns the definition while it loads. */

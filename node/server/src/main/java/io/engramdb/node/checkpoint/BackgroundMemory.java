@@ -1,18 +1,18 @@
 package io.engramdb.node.checkpoint;
 
 import io.engramdb.node.base.MemoryBudget;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 
 /**
  * The share of the memory budget that one background task holds while it reads a snapshot or the
  * log. Shard thread only; the task's own thread asks through the scheduler.
  */
 public final class BackgroundMemory {
-  private final Shard shard;
+  private final FeatureShard shard;
   private final MemoryBudget budget;
   private long heldBytes;
 
-  public BackgroundMemory(Shard shard) {
+  public BackgroundMemory(FeatureShard shard) {
     this.shard = shard;
     budget = shard.memory().budget();
   }

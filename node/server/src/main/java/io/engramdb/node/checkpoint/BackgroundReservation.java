@@ -1,6 +1,6 @@
 package io.engramdb.node.checkpoint;
 
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.snapshot.time.RunningClock;
 import java.io.IOException;
@@ -15,7 +15,7 @@ public final class BackgroundReservation {
   private final BackgroundMemory memory;
   private final ShardQuestion question;
 
-  public BackgroundReservation(Shard shard, ShardQuestion question) {
+  public BackgroundReservation(FeatureShard shard, ShardQuestion question) {
     memory = new BackgroundMemory(shard);
     this.question = question;
   }

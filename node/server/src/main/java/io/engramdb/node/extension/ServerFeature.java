@@ -4,11 +4,10 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.config.ConfigScope;
-import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.feature.Feature;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.security.UserRegistry;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardScheduler;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,8 +24,8 @@ public interface ServerFeature extends Feature {
    * @param stopTasks see {@link #onStop}
    */
   record Host(
-      Shard shard,
-      DurableShard durable,
+      FeatureShard shard,
+      ShardLog durable,
       ShardScheduler scheduler,
       ConfigScope config,
       UserRegistry users,

@@ -113,7 +113,7 @@ public final class ReplicaFeeds implements AutoCloseable {
     if (threads.size() >= MAX_FEEDS) {
       return "there are " + MAX_FEEDS + " replicas already";
     }
-    BackgroundReservation memory = new BackgroundReservation(durable.shard(), shard);
+    BackgroundReservation memory = new BackgroundReservation(durable.shard().forFeatures(), shard);
     ReplicaFeed feed =
         new ReplicaFeed(
             new Node(genesis, memory),

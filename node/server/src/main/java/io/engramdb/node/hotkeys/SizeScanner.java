@@ -5,7 +5,7 @@ import io.engramdb.node.command.AsyncReply;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class SizeScanner {
   /** That while, as a multiple of the scan's CPU time. Polling thus takes 5 % of the thread. */
   private static final int REUSE_FACTOR = 20;
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final ShardScheduler scheduler;
 
   private final List<Request> served = new ArrayList<>();
@@ -37,7 +37,7 @@ final class SizeScanner {
   private @Nullable SizeScan reusable;
   private long reusableUntilNanos;
 
-  SizeScanner(Shard shard, ShardScheduler scheduler) {
+  SizeScanner(FeatureShard shard, ShardScheduler scheduler) {
     this.shard = shard;
     this.scheduler = scheduler;
   }

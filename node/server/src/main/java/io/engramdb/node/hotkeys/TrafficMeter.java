@@ -7,7 +7,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.CommandMeter;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ final class TrafficMeter implements CommandMeter, MetricSource {
   /** One polling task, because a timer for each run's deadline could not be cancelled. */
   private static final long POLL_MS = 50;
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final ShardScheduler scheduler;
   private final ProcessStatus process;
   private final CommandCost cost = new CommandCost();
@@ -35,7 +35,7 @@ final class TrafficMeter implements CommandMeter, MetricSource {
 
   private long chargedBytes;
 
-  TrafficMeter(Shard shard, ShardScheduler scheduler, ProcessStatus process) {
+  TrafficMeter(FeatureShard shard, ShardScheduler scheduler, ProcessStatus process) {
     this.shard = shard;
     this.scheduler = scheduler;
     this.process = process;
@@ -123,7 +123,7 @@ final class TrafficMeter implements CommandMeter, MetricSource {
   }
 
   private void update() {
-    shard.executor().meter(isTracking() || slots != null ? this : null);
+    shard.meter(isTracking() || slots != null ? this : null);
     long bytes =
         (run == null ? 0 : TrackingRun.MAX_HEAP_BYTES)
             + (slots == null ? 0 : SlotTraffic.HEAP_BYTES);

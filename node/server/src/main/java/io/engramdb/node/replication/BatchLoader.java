@@ -1,7 +1,7 @@
 package io.engramdb.node.replication;
 
 import io.engramdb.node.shard.EffectReader.Effect;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public final class BatchLoader {
     void run(List<Effect> commands) throws IOException;
   }
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final ShardScheduler scheduler;
   private final Job job;
   private final long maxBytes;
@@ -56,7 +56,7 @@ public final class BatchLoader {
   private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
   /** A batch is full at {@code maxBytes}; one command or transaction may exceed that. */
-  public BatchLoader(Shard shard, ShardScheduler scheduler, Job job, long maxBytes) {
+  public BatchLoader(FeatureShard shard, ShardScheduler scheduler, Job job, long maxBytes) {
     this.shard = shard;
     this.scheduler = scheduler;
     this.job = job;

@@ -75,7 +75,7 @@ final class BatchRunner implements CommitWaiter, BatchLoader.Job {
   }
 
   BatchLoader loader(long batchBytes) {
-    return new BatchLoader(shard, scheduler, this, batchBytes);
+    return new BatchLoader(shard.forFeatures(), scheduler, this, batchBytes);
   }
 
   /** The source's offset up to which everything is committed here; -1 if none is known. */

@@ -507,7 +507,7 @@ public final class SlotMover implements SlotMoves, AutoCloseable {
             task.result(batch);
           }
         };
-    return new BatchLoader(shard, scheduler, job, batchBytes);
+    return new BatchLoader(shard.forFeatures(), scheduler, job, batchBytes);
   }
 
   /** Runs commands of the source, together. */

@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.extension.ShardLog;
 import io.engramdb.node.extension.Storage;
 import io.engramdb.node.feature.Feature;
 import java.util.ArrayList;
@@ -24,8 +25,8 @@ final class FeatureAssembly {
       ProcessStatus process) {
     ServerFeature.Host host =
         new ServerFeature.Host(
-            storage.shard(),
-            storage.durable(),
+            storage.shard().forFeatures(),
+            new ShardLog(storage.durable()),
             context.scheduler(),
             context.scope(),
             clients.users(),

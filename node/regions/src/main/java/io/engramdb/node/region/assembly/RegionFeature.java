@@ -7,7 +7,7 @@ import io.engramdb.node.region.history.HistoryPasses;
 import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.region.link.Links;
 import io.engramdb.node.region.membership.Membership;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ public final class RegionFeature implements ServerFeature {
    * Runs on every node while it applies the group's row or loads a snapshot, so before it can lead
    * with that state. A new shard imports no slots until it has the catalog.
    */
-  private static void switchJournal(Shard shard, @Nullable RegionGroup group) {
+  private static void switchJournal(FeatureShard shard, @Nullable RegionGroup group) {
     RegionJournal journal = RegionJournal.of(shard);
     if (group == null) {
       journal.switchOff();

@@ -9,7 +9,7 @@ import io.engramdb.node.region.journal.RegionJournal;
 import io.engramdb.node.region.journal.Reread;
 import io.engramdb.node.region.journal.Spiller;
 import io.engramdb.node.region.link.Links;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.shard.Workers;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class HistoryPasses {
   private static final int RETAINED_ANSWERS = 5;
 
   private final ServerFeature.Host host;
-  private final Shard shard;
+  private final FeatureShard shard;
   private final Links links;
   private final BackgroundMemory memory;
   private final PassSchedule schedule = new PassSchedule();

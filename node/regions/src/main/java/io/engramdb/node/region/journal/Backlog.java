@@ -3,7 +3,7 @@ package io.engramdb.node.region.journal;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.region.Stamp;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * new <em>generation</em> begins, and a scan enters every journal again, as stale.
  */
 final class Backlog {
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
 
   private long epoch = -1;
@@ -33,7 +33,7 @@ final class Backlog {
   private ArrayDeque<Journal> stale = new ArrayDeque<>();
   private long staleCount;
 
-  Backlog(Shard shard, JournalState state) {
+  Backlog(FeatureShard shard, JournalState state) {
     this.shard = shard;
     this.state = state;
     scan = state.journals.scan();

@@ -8,7 +8,7 @@ import io.engramdb.node.region.conflict.ConflictLog;
 import io.engramdb.node.region.conflict.Footprint;
 import io.engramdb.node.region.conflict.LossFinder;
 import io.engramdb.node.region.conflict.Write;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -44,7 +44,7 @@ final class ConflictDetector {
 
   final ConflictLog log = new ConflictLog();
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final Backlog backlog;
   private final Supplier<Set<Integer>> peers;
@@ -64,7 +64,8 @@ final class ConflictDetector {
 
   private int generation;
 
-  ConflictDetector(Shard shard, JournalState state, Backlog backlog, Supplier<Set<Integer>> peers) {
+  ConflictDetector(
+      FeatureShard shard, JournalState state, Backlog backlog, Supplier<Set<Integer>> peers) {
     this.shard = shard;
     this.state = state;
     this.backlog = backlog;

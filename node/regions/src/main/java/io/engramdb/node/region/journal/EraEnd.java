@@ -3,7 +3,7 @@ package io.engramdb.node.region.journal;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -20,14 +20,14 @@ import java.util.stream.IntStream;
 final class EraEnd {
   private static final int EXPIRIES_PER_STEP = 1024;
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final Backlog backlog;
   private final JournalWriter writer;
   private final IntFunction<Stamp> stableTimeOfSlot;
 
   EraEnd(
-      Shard shard,
+      FeatureShard shard,
       JournalState state,
       Backlog backlog,
       JournalWriter writer,
@@ -41,7 +41,7 @@ final class EraEnd {
 
   /** Runs within a batch, before the clock moves. */
   void confirmExpiries() {
-    for (int i = 0; i < state.keyspaces.count() && !shard.limits().dataStill; i++) {
+    for (int i = 0; i < state.keyspaces.count() && !shard.isPaused(); i++) {
       while (state.keyspaces.database(i).expireDue(EXPIRIES_PER_STEP) == EXPIRIES_PER_STEP) {
         state.pager.run();
       }

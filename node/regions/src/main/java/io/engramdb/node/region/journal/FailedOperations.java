@@ -8,7 +8,7 @@ import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.conflict.ConflictLog;
 import io.engramdb.node.region.conflict.Footprint;
 import io.engramdb.node.region.conflict.Write;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +25,12 @@ final class FailedOperations implements Scratch.FailureListener {
 
   private static final Failure NONE = new Failure(Stamp.ZERO, Write.UNKNOWN, false);
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final ConflictLog log;
   private final LinkedHashMap<Long, Failure> newest = new LinkedHashMap<>(16, 0.75f, true);
 
-  FailedOperations(Shard shard, JournalState state, ConflictLog log) {
+  FailedOperations(FeatureShard shard, JournalState state, ConflictLog log) {
     this.shard = shard;
     this.state = state;
     this.log = log;

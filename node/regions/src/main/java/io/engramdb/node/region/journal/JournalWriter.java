@@ -15,8 +15,8 @@ import io.engramdb.node.region.OperationSink;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.operations.AccessHints;
 import io.engramdb.node.region.operations.DatabaseKey;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.KeyChangeListener;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.snapshot.time.LogTime;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,7 +37,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   /** A further one is noted when it next comes from disk. */
   private static final int MAX_LONG_JOURNALS = 1024;
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final Backlog backlog;
   private final EffectRecorder effects;
@@ -51,7 +51,7 @@ final class JournalWriter implements OperationSink, KeyChangeListener {
   final SharedGroups groups;
 
   JournalWriter(
-      Shard shard,
+      FeatureShard shard,
       JournalState state,
       Backlog backlog,
       PeerProgress peers,

@@ -8,8 +8,8 @@ import io.engramdb.node.engine.value.ByteRange;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.StreamValue;
 import io.engramdb.node.region.Operation;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.InternalWrites;
-import io.engramdb.node.shard.Shard;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -26,7 +26,7 @@ final class Refresher {
   /** The cost of a refresh besides its operations and its base. */
   private static final int FIXED_COST = 4;
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final Backlog backlog;
   private final JournalWriter writer;
@@ -39,7 +39,7 @@ final class Refresher {
   private long completed;
 
   Refresher(
-      Shard shard,
+      FeatureShard shard,
       JournalState state,
       Backlog backlog,
       JournalWriter writer,

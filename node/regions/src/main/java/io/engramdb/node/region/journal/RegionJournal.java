@@ -5,9 +5,9 @@ import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.conflict.ConflictLog;
 import io.engramdb.node.region.operations.Recorder;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.InternalWrites;
 import io.engramdb.node.shard.Provenance;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +50,7 @@ public final class RegionJournal {
   private static final Provenance REFRESH = new Provenance(Provenance.Cause.REPLICATION, "region");
   private static final Provenance COPY = Provenance.slotMove("region");
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final InternalWrites writes;
   private final Backlog backlog;
@@ -81,10 +81,10 @@ public final class RegionJournal {
   private long acknowledgedTime;
   private long lostKeys;
 
-  private RegionJournal(Shard shard, JournalState state) {
+  private RegionJournal(FeatureShard shard, JournalState state) {
     this.shard = shard;
     this.state = state;
-    writes = new InternalWrites(shard);
+    writes = shard.newWrites();
     backlog = new Backlog(shard, state);
     groups = new SharedGroups(shard, state, backlog, writes, this::stableTime);
     progress = new PeerProgress(state);
@@ -109,7 +109,7 @@ public final class RegionJournal {
   }
 
   /** Returns the shard's only instance. */
-  public static RegionJournal of(Shard shard) {
+  public static RegionJournal of(FeatureShard shard) {
     JournalState state =
         (JournalState) Objects.requireNonNull(shard.keyspaces().states().find(JournalState.NAME));
     if (state.facade == null) {
@@ -327,7 +327,7 @@ public final class RegionJournal {
     if (!isReady()) {
       return Applied.NOT_READY;
     }
-    shard.beginTurn();
+    shard.updateTime();
     updateGeneration();
     if (!slots.minus(backlog.owned()).isEmpty()) {
       return Applied.NOT_OWNED;
@@ -438,7 +438,7 @@ public final class RegionJournal {
 
   /** Lets the peers' stable time advance although this shard writes nothing. */
   private void sendHeartbeatIfDue() {
-    shard.beginTurn();
+    shard.updateTime();
     updateGeneration();
     boolean isDue =
         writer.hints.update(shard.time().steadyMs())

@@ -8,8 +8,8 @@ import io.engramdb.node.commands.SortedSetSweep;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.operations.AccessHints;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.InternalWrites;
-import io.engramdb.node.shard.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the operations of other regions on a primary, each exactly once. */
 final class RemoteOperations {
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final JournalWriter writer;
   private final InternalWrites writes;
@@ -26,7 +26,7 @@ final class RemoteOperations {
   private long late;
 
   RemoteOperations(
-      Shard shard,
+      FeatureShard shard,
       JournalState state,
       JournalWriter writer,
       InternalWrites writes,

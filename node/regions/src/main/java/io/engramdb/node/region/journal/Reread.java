@@ -7,9 +7,9 @@ import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.engine.dict.ByteHash;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.Stamp;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.Provenance;
 import io.engramdb.node.shard.RecordPosition;
-import io.engramdb.node.shard.Shard;
 import java.util.BitSet;
 import java.util.List;
 
@@ -40,7 +40,7 @@ public final class Reread {
   private static final int MAX_FILTER_BITS = 1 << 26;
 
   private final Spiller spiller;
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final int reloads;
   private final RecordPosition began;

@@ -6,7 +6,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.region.Operation;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ final class RoomCheck {
   /** A journal that is in use stays in memory, so it may hold back this fraction of the heap. */
   private static final int HELD_HEAP_DIVISOR = 16;
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final Backlog backlog;
   private final MemoryBudget budget;
@@ -38,7 +38,7 @@ final class RoomCheck {
 
   private long sinceMs;
 
-  RoomCheck(Shard shard, JournalState state, Backlog backlog) {
+  RoomCheck(FeatureShard shard, JournalState state, Backlog backlog) {
     this.shard = shard;
     this.state = state;
     this.backlog = backlog;

@@ -11,8 +11,8 @@ import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.operations.GroupProgress;
 import io.engramdb.node.region.operations.ProgressUpdate;
 import io.engramdb.node.region.operations.ReceivedWrites;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.InternalWrites;
-import io.engramdb.node.shard.Shard;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -36,7 +36,7 @@ final class SharedGroups implements ReceivedWrites {
 
   private record Waiting(ProgressUpdate update, boolean createsGroup) {}
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final JournalState state;
   private final Backlog backlog;
   private final InternalWrites writes;
@@ -52,7 +52,7 @@ final class SharedGroups implements ReceivedWrites {
   private final Map<Sender, Waiting> waiting = new LinkedHashMap<>();
 
   SharedGroups(
-      Shard shard,
+      FeatureShard shard,
       JournalState state,
       Backlog backlog,
       InternalWrites writes,

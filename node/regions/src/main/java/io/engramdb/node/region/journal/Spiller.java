@@ -3,9 +3,9 @@ package io.engramdb.node.region.journal;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.region.Stamp;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.InternalWrites;
 import io.engramdb.node.shard.Provenance;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import java.util.ArrayDeque;
 import java.util.Set;
@@ -35,7 +35,7 @@ public final class Spiller {
   /** The journals or operations in one slice, and the operations in one effect. */
   private static final int SLICE = 4096;
 
-  final Shard shard;
+  final FeatureShard shard;
   final JournalState state;
   final Backlog backlog;
   final InternalWrites writes;
@@ -60,7 +60,7 @@ public final class Spiller {
   private long keptUntilBytes;
 
   Spiller(
-      Shard shard,
+      FeatureShard shard,
       JournalState state,
       Backlog backlog,
       JournalWriter writer,
@@ -107,7 +107,7 @@ public final class Spiller {
    * @param notBeforeMs keys that need an older part of the log are left out
    */
   public Reread reread(long notBeforeMs) {
-    shard.beginTurn();
+    shard.updateTime();
     backlog.update();
     Stamp ownMark = writer.nextStamp();
     keptAfter = ownMark;
@@ -170,7 +170,7 @@ public final class Spiller {
   void run() {
     long bytes = state.journals.operationBytes();
     lowestBytes = Math.min(lowestBytes, bytes);
-    if (shard.state() != ShardState.LEADING || writes.isStopped() || shard.limits().dataStill) {
+    if (shard.state() != ShardState.LEADING || writes.isStopped() || shard.isPaused()) {
       return;
     }
     // Each slice outpaces the operations that have come since the last one.

@@ -6,7 +6,7 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.journal.RegionJournal;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.snapshot.time.LogTime;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class Applier {
 
   private record Page(ArrayDeque<Segment> segments, Runnable done) {}
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final ShardScheduler scheduler;
   private final RegionJournal journal;
   private final LinkPlan plan;

@@ -10,7 +10,7 @@ import io.engramdb.node.region.Stamp;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.RegionJournal;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class Links {
   private record Tenure(boolean leads, long epoch, long slotsVersion, FeatureVersion version) {}
 
   private final ServerFeature.Host host;
-  private final Shard shard;
+  private final FeatureShard shard;
   private final LinkCounters counters = new LinkCounters();
   private final OperationLog log;
   private final OutgoingStreams streams;

@@ -29,7 +29,7 @@ final class LogRetention implements AutoCloseable {
 
   /** Takes a sample, and releases the log before a time. */
   void keepFrom(long timeMs) {
-    long writeMs = host.shard().replay().logTime();
+    long writeMs = host.durable().logTime();
     if (writeMs != previousWriteMs) {
       samples.add(new Sample(writeMs, previousIndex));
     }

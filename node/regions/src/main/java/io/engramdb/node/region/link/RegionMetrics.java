@@ -7,7 +7,7 @@ import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.JournalStats;
 import io.engramdb.node.region.journal.RegionJournal;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.snapshot.time.LogTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,14 +20,14 @@ final class RegionMetrics implements StatusSource {
   private static final JournalStats NO_JOURNALS =
       new JournalStats(0, 0, false, 0, 0, 0, 0, 0, 0, 0);
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private final Links links;
   private final LinkCounters counters;
   private final RegionRetention retention;
   private final MemoryForecast forecast = new MemoryForecast();
   private final List<Consumer<Sink>> others = new ArrayList<>();
 
-  RegionMetrics(Shard shard, Links links, LinkCounters counters, RegionRetention retention) {
+  RegionMetrics(FeatureShard shard, Links links, LinkCounters counters, RegionRetention retention) {
     this.shard = shard;
     this.links = links;
     this.counters = counters;

@@ -126,7 +126,7 @@ final class RegionRetention {
     }
     if (drainedVersion != slots.version()) {
       drainedVersion = slots.version();
-      drainedMs = host.shard().replay().logTime();
+      drainedMs = host.durable().logTime();
     }
     return keptFromMs <= drainedMs;
   }

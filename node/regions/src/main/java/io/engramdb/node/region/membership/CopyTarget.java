@@ -13,8 +13,8 @@ import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
 import io.engramdb.node.shard.EffectReader.Effect;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.Provenance;
-import io.engramdb.node.shard.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class CopyTarget implements CommandTarget {
   private static final int SCAN_STEPS = 1024;
 
   private final LocalShard local;
-  private final Shard shard;
+  private final FeatureShard shard;
   private final RegionGroup group;
   private final Provenance provenance;
   private final long epoch;
@@ -108,8 +108,7 @@ final class CopyTarget implements CommandTarget {
   void finish() throws IOException {
     flush();
     SlotSet copied = slots;
-    loader.submit(
-        _ -> shard.replicated().changeStates(List.of(local.copyProgress().adding(group, copied))));
+    loader.submit(_ -> shard.changeStates(List.of(local.copyProgress().adding(group, copied))));
     loader.finish();
   }
 
@@ -174,8 +173,7 @@ final class CopyTarget implements CommandTarget {
     if (batch.stream().anyMatch(command -> command.database() >= databases)) {
       throw new IOException("it has more databases");
     }
-    CommandError failure =
-        batch.isEmpty() ? null : shard.replicated().runFor(provenance, batch, shard.nowMs());
+    CommandError failure = batch.isEmpty() ? null : shard.runFor(provenance, batch);
     if (failure != null) {
       throw new IOException("a key was refused: " + failure.getMessage());
     }

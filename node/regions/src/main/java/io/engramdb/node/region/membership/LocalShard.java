@@ -5,7 +5,7 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.extension.ServerFeature;
 import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.journal.RegionJournal;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class LocalShard {
     return host;
   }
 
-  Shard shard() {
+  FeatureShard shard() {
     return host.shard();
   }
 

@@ -8,7 +8,7 @@ import io.engramdb.node.region.group.RegionState;
 import io.engramdb.node.region.link.PeerDialer;
 import io.engramdb.node.region.membership.v1.ClusterReport;
 import io.engramdb.node.region.membership.v1.ShardReport;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.Workers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,12 +83,9 @@ final class RegionCopy {
       }
     }
     local.requirePrimary();
-    Shard shard = local.shard();
+    FeatureShard shard = local.shard();
     shard.runInTurn(
-        () ->
-            shard
-                .replicated()
-                .changeStates(List.of(local.copyProgress().adding(group, SlotSet.NONE))));
+        () -> shard.changeStates(List.of(local.copyProgress().adding(group, SlotSet.NONE))));
   }
 
   private CompletableFuture<Void> copy(RegionGroup group, SlotSet missing) {

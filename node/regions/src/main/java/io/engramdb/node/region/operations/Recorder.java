@@ -20,7 +20,7 @@ import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.region.OperationSink;
 import io.engramdb.node.region.Stamp;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.WriteRecorder;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,8 +87,8 @@ public final class Recorder implements WriteRecorder {
 
   private record Change(OperationCommand command, Bytes key, Args request) {}
 
-  /** Install it with {@link Shard#recordOperations}. */
-  public Recorder(Shard shard, int region, OperationSink sink) {
+  /** Install it with {@link FeatureShard#recordOperations}. */
+  public Recorder(FeatureShard shard, int region, OperationSink sink) {
     keyspaces = shard.keyspaces();
     memory = shard.memory();
     this.region = region;

@@ -272,7 +272,7 @@ final class RegionShard {
                 1000,
                 new MemoryBudget(heapBytes)));
     primary.start(CommandSet.of(table));
-    journal = RegionJournal.of(primary);
+    journal = RegionJournal.of(primary.forFeatures());
     setUp.accept(journal);
     primary.restore(copyOfReplica(), replay.runningChecksum(), replay.logTime(), records.size());
     primary.enter(ShardState.CATCHING_UP);

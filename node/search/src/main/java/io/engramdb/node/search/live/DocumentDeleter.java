@@ -17,8 +17,8 @@ import io.engramdb.node.search.model.Query;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Selection;
 import io.engramdb.node.shard.EffectReader;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.Provenance;
-import io.engramdb.node.shard.Shard;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,14 +108,14 @@ final class DocumentDeleter {
   }
 
   private void deleteSlice(List<Hit> hits, int from, boolean more, QueryBudget budget) {
-    Shard shard = context.shard();
+    FeatureShard shard = context.shard();
     RuntimeException refusal = refusal();
     if (refusal != null) {
       end(budget, refusal);
     } else if (from == hits.size()) {
       budget.close();
       finishRound(more);
-    } else if (!shard.hasBudget() || shard.limits().dataStill || isLocked(hits, from)) {
+    } else if (!shard.hasBudget() || shard.isPaused() || isLocked(hits, from)) {
       context.scheduler().schedule(() -> deleteSlice(hits, from, more, budget), PAUSE_MS);
     } else {
       int to = Math.min(from + SLICE_KEYS, hits.size());
@@ -130,10 +130,10 @@ final class DocumentDeleter {
 
   /** Whether a transaction across shards holds a key of the next slice. */
   private boolean isLocked(List<Hit> hits, int from) {
-    Shard shard = context.shard();
+    FeatureShard shard = context.shard();
     for (Hit hit : hits.subList(from, Math.min(from + SLICE_KEYS, hits.size()))) {
       Args del = Args.of(DEL, hit.key().array());
-      if (shard.heldKeys().isLocked(requireNonNull(shard.commandTable().resolve(del)), del, 0)) {
+      if (shard.isLocked(requireNonNull(shard.commandTable().resolve(del)), del, 0)) {
         return true;
       }
     }
@@ -147,9 +147,7 @@ final class DocumentDeleter {
     if (!slots.equals(context.keyspaces().slots().visible())) {
       return IndexUnavailableException.because("Slots are moving");
     }
-    boolean readOnly =
-        context.keyspaces().source().exists() && context.shard().limits().readOnlyReplica;
-    return readOnly ? CommandError.READ_ONLY : null;
+    return context.shard().isReadOnly() ? CommandError.READ_ONLY : null;
   }
 
   private @Nullable CommandError delete(List<Hit> hits) {
@@ -163,11 +161,10 @@ final class DocumentDeleter {
       return null;
     }
     deleted += words.size() - 1;
-    Shard shard = context.shard();
+    FeatureShard shard = context.shard();
     EffectReader.Effect deletion = new EffectReader.Effect(0, words.toArray(byte[][]::new));
     CommandError failure =
-        shard.callInTurn(
-            () -> shard.replicated().runFor(Provenance.CLIENT, List.of(deletion), shard.nowMs()));
+        shard.callInTurn(() -> shard.runFor(Provenance.CLIENT, List.of(deletion)));
     shard.serveBlocked();
     return failure;
   }

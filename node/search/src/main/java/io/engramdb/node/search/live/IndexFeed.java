@@ -12,8 +12,8 @@ import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.HeldKeys;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -237,7 +237,7 @@ final class IndexFeed implements HeldKeys.Throttle {
   }
 
   private Batch.Version nextVersion(boolean inTransaction) {
-    Shard shard = context.shard();
+    FeatureShard shard = context.shard();
     boolean leads = shard.state().leads();
     newest =
         new Batch.Version(
@@ -330,10 +330,9 @@ final class IndexFeed implements HeldKeys.Throttle {
     if (on != throttling) {
       throttling = on;
       if (on) {
-        context.shard().heldKeys().addThrottle(this);
+        context.shard().addThrottle(this);
       } else {
-        context.shard().heldKeys().removeThrottle(this);
-        context.shard().resumeHeldSoon();
+        context.shard().removeThrottle(this);
       }
     }
   }

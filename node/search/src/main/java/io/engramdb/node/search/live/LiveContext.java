@@ -3,12 +3,12 @@ package io.engramdb.node.search.live;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.Keyspaces;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardScheduler;
 
 /** What all indexes and queries of one shard share. Shard thread only. */
 record LiveContext(
-    Shard shard,
+    FeatureShard shard,
     ShardScheduler scheduler,
     IndexThread thread,
     QueryPool pool,

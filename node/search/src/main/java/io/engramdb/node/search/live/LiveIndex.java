@@ -297,7 +297,7 @@ final class LiveIndex {
     long freedBytes = last.usedBytes() - context.keyspaces().usedBytes();
     boolean yields =
         context.keyspaces().access().policy != EvictionPolicy.NOEVICTION
-            || context.shard().tier() != null;
+            || context.shard().hasFlashTier();
     return freedBytes > last.usedBytes() / SHRINK_DIVISOR || (waited && (freedBytes > 0 || yields));
   }
 

@@ -10,7 +10,7 @@ import io.engramdb.node.engine.ShardSlots;
 import io.engramdb.node.search.index.Index;
 import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.QueryBudget;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.ShardState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,8 +99,8 @@ abstract class LiveQuery<S, T> {
   }
 
   private void tryStart() {
-    Shard shard = context.shard();
-    shard.beginTurn();
+    FeatureShard shard = context.shard();
+    shard.updateTime();
     IndexFeed feed = index.open();
     boolean deletes = shard.state() == ShardState.LEADING && !shard.keyspaces().source().exists();
     if (feed != null && deletes && !deleteExpired(feed)) {
@@ -131,11 +131,11 @@ abstract class LiveQuery<S, T> {
 
   /** Deletes a slice of the expired keys and fields (R5), and returns whether none is left. */
   private boolean deleteExpired(IndexFeed feed) {
-    Shard shard = context.shard();
+    FeatureShard shard = context.shard();
     if (context.database().nextExpiryMs() > shard.nowMs()) {
       return true;
     }
-    if (shard.executor().isExecuting()) {
+    if (shard.isExecuting()) {
       return false;
     }
     KeyspaceStats stats = shard.keyspaces().stats();

@@ -1,8 +1,8 @@
 package io.engramdb.node.search.live;
 
 import io.engramdb.node.base.Futures;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.RecordPosition;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardState;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,11 +14,11 @@ final class ReadRoles {
   /** The role of a node that can answer nothing. */
   static final long NONE = -1;
 
-  private final Shard shard;
+  private final FeatureShard shard;
   private long slotsVersion = -1;
   private RecordPosition slotsPosition = new RecordPosition(0, 0);
 
-  ReadRoles(Shard shard) {
+  ReadRoles(FeatureShard shard) {
     this.shard = shard;
   }
 

@@ -13,8 +13,8 @@ import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.QueryMemory;
 import io.engramdb.node.search.model.SearchJob;
+import io.engramdb.node.shard.FeatureShard;
 import io.engramdb.node.shard.IndexRebuilds;
-import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class ShardIndexes implements IndexRebuilds.Source {
   private static final long MIN_QUERY_BYTES = 1 << 20;
 
   private final LiveContext context;
-  private final Shard shard;
+  private final FeatureShard shard;
   private final Map<String, LiveIndex> indexes = new LinkedHashMap<>();
   private final Set<LiveQuery<?, ?>> queries = new LinkedHashSet<>();
   private final ChangeRouter router = new ChangeRouter();
@@ -73,7 +73,7 @@ public final class ShardIndexes implements IndexRebuilds.Source {
 
   /** Connects to a shard that has not started. Graphs are saved below the member's directory. */
   public ShardIndexes(
-      Shard shard,
+      FeatureShard shard,
       ShardScheduler scheduler,
       Path directory,
       DiskSpace disk,
@@ -87,7 +87,7 @@ public final class ShardIndexes implements IndexRebuilds.Source {
         new LiveContext(
             shard,
             scheduler,
-            new IndexThread(files, shard.tier() != null),
+            new IndexThread(files, shard.hasFlashTier()),
             QueryPool.SHARED,
             new ReadRoles(shard),
             router);
@@ -346,10 +346,10 @@ public final class ShardIndexes implements IndexRebuilds.Source {
   private void maintainFiles() {
     IndexThread thread = context.thread();
     thread.files.leaveRoomFor(shard.keyspaces().totalBytes());
-    if (shard.limits().logDiskLow && !diskWasLow) {
+    if (shard.isLogDiskLow() && !diskWasLow) {
       thread.freeDisk();
     }
-    diskWasLow = shard.limits().logDiskLow;
+    diskWasLow = shard.isLogDiskLow();
     OptionalLong key = thread.files.keyId();
     if (!key.equals(fileKey)) {
       fileKey = key;
