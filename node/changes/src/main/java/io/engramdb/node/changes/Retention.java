@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * reading it, so after a start it keeps the whole log for one period. Shard thread only.
  */
 final class Retention {
-  private static final String DIRECTIVE = "changes-retention";
+  static final String DIRECTIVE = "changes-retention";
   private static final long MIN_TICK_MS = 200;
   private static final long MAX_TICK_MS = 60_000;
   private static final int SAMPLES_PER_PERIOD = 100;

@@ -20,7 +20,6 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
-import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.sketch.SketchKeys;
 import io.engramdb.node.sketch.Sketches;
 import java.util.List;
@@ -56,10 +55,10 @@ final class BloomCommands implements CommandFamily {
     }
   }
 
-  private final ValueLimits limits;
+  private final BloomParameters limits;
   private final FilterMemory memory;
 
-  BloomCommands(ValueLimits limits) {
+  BloomCommands(BloomParameters limits) {
     this.limits = limits;
     memory = new FilterMemory(limits);
   }

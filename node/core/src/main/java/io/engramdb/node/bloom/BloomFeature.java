@@ -4,6 +4,8 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Feature;
@@ -20,8 +22,18 @@ public final class BloomFeature implements Feature {
   }
 
   @Override
+  public void declareDirectives(ConfigTable.Builder table) {
+    BloomParameters.declare(table);
+  }
+
+  @Override
+  public void followDirectives(ConfigScope config, ValueLimits limits) {
+    BloomParameters.of(limits).follow(config);
+  }
+
+  @Override
   public List<CommandFamily> commands(ValueLimits limits) {
-    return List.of(new BloomCommands(limits));
+    return List.of(new BloomCommands(BloomParameters.of(limits)));
   }
 
   @Override

@@ -8,7 +8,6 @@ import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.OperationRecorder;
-import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.sketch.Sketches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -51,9 +50,9 @@ final class Creation {
   private boolean reserves;
   private int firstItem = 2;
 
-  Creation(ExecutionContext context, ValueLimits configured) {
-    ValueLimits builtIn = Sketches.BUILT_IN;
-    ValueLimits defaults = context.replaying() ? builtIn : configured;
+  Creation(ExecutionContext context, BloomParameters configured) {
+    BloomParameters builtIn = BloomParameters.BUILT_IN;
+    BloomParameters defaults = context.replaying() ? builtIn : configured;
     error = defaults.bloomErrorRate;
     capacity = defaults.bloomCapacity;
     expansion = defaults.bloomExpansion;

@@ -2,14 +2,13 @@ package io.engramdb.node.bloom;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
-import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.sketch.SketchLimits;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the size limits of a key, and requests the memory of filters before they exist. */
-record FilterMemory(ValueLimits limits) {
+record FilterMemory(BloomParameters limits) {
   /** Covers what a DUMP payload needs for each filter besides its bitmap. */
   private static final long PAYLOAD_BYTES = 512;
 

@@ -20,17 +20,7 @@ public final class ClusterParameters {
           "async-users",
           "atomic-multi-key",
           "atomic-multi-key-strict",
-          "bf-error-rate",
-          "bf-expansion-factor",
-          "bf-initial-size",
-          "bf.bloom-memory-usage-limit",
           "busy-reply-threshold",
-          "cf-bucket-size",
-          "cf-expansion-factor",
-          "cf-initial-size",
-          "cf-max-expansions",
-          "cf-max-iterations",
-          "changes-retention",
           "client-allow-list",
           "hash-max-listpack-entries",
           "hash-max-listpack-value",
@@ -39,8 +29,6 @@ public final class ClusterParameters {
           "iam-cluster-name",
           "iam-login-keys",
           "iam-users",
-          "json.max-document-size",
-          "json.max-path-limit",
           "lfu-decay-time",
           "lfu-log-factor",
           "linearizable-read-timeout-ms",
@@ -59,12 +47,6 @@ public final class ClusterParameters {
           "proto-max-bulk-len",
           "replica-read-only",
           "replica-serve-stale-data",
-          "search-default-dialect",
-          "search-max-prefix-expansions",
-          "search-max-search-results",
-          "search-min-prefix",
-          "search-resp3-replies",
-          "search-timeout",
           "sentinel-auth",
           "sentinel-master-name",
           "sentinel-use-endpoint",
@@ -78,19 +60,23 @@ public final class ClusterParameters {
           "stream-node-max-entries",
           "timeout",
           "tracking-table-max-keys",
-          "ts-chunk-size-bytes",
-          "ts-compaction-policy",
-          "ts-duplicate-policy",
-          "ts-encoding",
-          "ts-ignore-max-time-diff",
-          "ts-ignore-max-val-diff",
-          "ts-retention-policy",
           "zset-max-listpack-entries",
           "zset-max-listpack-value");
 
   private ClusterParameters() {}
 
+  /** For callers without a table, which mean the installed features. */
   public static boolean contains(String name) {
+    Parameter parameter = Standard.TABLE.find(name);
+    return parameter != null && parameter.clusterWide() && parameter.name().equals(name);
+  }
+
+  private static final class Standard {
+    static final ConfigTable TABLE = ConfigTable.standard();
+  }
+
+  /** A feature marks its own rows with {@link ConfigTable.Row#clusterWide}. */
+  static boolean isBuiltIn(String name) {
     return NAMES.contains(name);
   }
 
@@ -99,7 +85,7 @@ public final class ClusterParameters {
       List<Configuration.Assignment> assignments, Configuration configuration) {
     Map<String, String> values = new TreeMap<>();
     for (Configuration.Assignment each : assignments) {
-      if (NAMES.contains(each.parameter().name())) {
+      if (each.parameter().clusterWide()) {
         values.put(each.parameter().name(), configuration.value(each.parameter()));
       }
     }
@@ -112,7 +98,7 @@ public final class ClusterParameters {
   public static void apply(Configuration configuration, String name, String value)
       throws ConfigException {
     Parameter parameter = configuration.table().find(name);
-    if (parameter == null || !NAMES.contains(name)) {
+    if (parameter == null || !parameter.clusterWide() || !parameter.name().equals(name)) {
       throw new ConfigException("not a cluster-wide parameter");
     }
     try {

@@ -8,15 +8,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All parameters, declared like commands: one row each, in {@link RedisParameters} and {@link
- * EngramParameters}. Immutable.
+ * All parameters, declared like commands: one row each, in {@link RedisParameters}, {@link
+ * EngramParameters} or a feature. Immutable.
  */
 public final class ConfigTable {
+
+  /** Declares the rows of features. It is a service because they depend on this package. */
+  public interface Extension {
+    void declare(Builder table);
+  }
+
+  private static final Extension INSTALLED =
+      ServiceLoader.load(Extension.class, Extension.class.getClassLoader())
+          .findFirst()
+          .orElseThrow();
 
   private final Map<String, Parameter> byName;
   private final List<Parameter> rows;
@@ -39,13 +50,18 @@ public final class ConfigTable {
     }
   }
 
-  /** The parameters of a node. */
+  /** The parameters of a node with the installed features. */
   public static ConfigTable standard() {
+    return with(INSTALLED);
+  }
+
+  /** The built-in parameters and those of some features. */
+  public static ConfigTable with(Extension features) {
     Builder builder = new Builder();
     RedisParameters.declare(builder);
     EngramParameters.declare(builder);
     AccessParameters.declare(builder);
-    SketchParameters.declare(builder);
+    features.declare(builder);
     return builder.build();
   }
 
@@ -115,6 +131,7 @@ public final class ConfigTable {
     private Use use = Use.LIVE;
     private String reason = "";
     private boolean hidden;
+    private boolean clusterWide;
     private FeatureVersion since = FeatureVersion.INITIAL;
     private Predicate<String> isNew = _ -> true;
     private Parameter.@Nullable Access access;
@@ -123,6 +140,7 @@ public final class ConfigTable {
       this.name = name;
       this.type = type;
       this.initial = initial;
+      clusterWide = ClusterParameters.isBuiltIn(name);
     }
 
     /** A second name. */
@@ -153,6 +171,12 @@ public final class ConfigTable {
     /** Accepted, kept and without effect. */
     public Row withoutEffect() {
       use = Use.WITHOUT_EFFECT;
+      return this;
+    }
+
+    /** CONFIG SET changes it on every node, through the catalog. */
+    public Row clusterWide() {
+      clusterWide = true;
       return this;
     }
 
@@ -200,7 +224,7 @@ public final class ConfigTable {
       try {
         String canonical = type.canonical(initial);
         return new Parameter(
-            name, alias, type, canonical, use, reason, hidden, access(), since, isNew);
+            name, alias, type, canonical, use, reason, hidden, clusterWide, access(), since, isNew);
       } catch (ConfigException wrong) {
         throw new IllegalArgumentException(name + ": " + wrong.getMessage(), wrong);
       }

@@ -30,21 +30,8 @@ final class EngramParameters {
     t.integer("endpoint-timeout-ms", 10_000, 100, 3_600_000).tunable();
     t.bool("atomic-multi-key", false).since(FeatureVersion.CLOCK_STEPS).tunable();
     t.bool("atomic-multi-key-strict", false).since(FeatureVersion.EXTENDED_TRANSACTIONS).tunable();
-    t.row("changes-retention", new DurationType(35), "0").tunable();
     t.oneOf("server-identity", "redis-7.2", "redis-7.2", "redis-8.8", "valkey-9.1")
         .since(FeatureVersion.CLOCK_STEPS);
-    t.integer("search-timeout", 10_000, 0, 86_400_000).tunable();
-    t.integer("search-default-dialect", 1, 1, 4).tunable();
-    t.integer("search-min-prefix", 2, 1, Integer.MAX_VALUE)
-        .since(FeatureVersion.CLOCK_STEPS)
-        .tunable();
-    t.integer("search-max-prefix-expansions", 0, 0, Long.MAX_VALUE)
-        .since(FeatureVersion.CLOCK_STEPS)
-        .tunable();
-    t.integer("search-max-search-results", 1_000_000, -1, Long.MAX_VALUE)
-        .since(FeatureVersion.CLOCK_STEPS)
-        .tunable();
-    t.oneOf("search-resp3-replies", "auto", "auto", "maps", "arrays").tunable();
   }
 
   private static void identity(ConfigTable.Builder t) {

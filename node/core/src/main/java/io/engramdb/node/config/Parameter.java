@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param initial canonical default
  * @param reason for {@link Use#FIXED}: why another value is refused; otherwise empty
  * @param hidden shown only to who asks for it by its name
+ * @param clusterWide CONFIG SET changes it on every node
  * @param since the feature version that a new value other than the default needs
  * @param isNew selects those values
  */
@@ -23,6 +24,7 @@ public record Parameter(
     Use use,
     String reason,
     boolean hidden,
+    boolean clusterWide,
     Access access,
     FeatureVersion since,
     Predicate<String> isNew) {

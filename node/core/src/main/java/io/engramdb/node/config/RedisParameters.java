@@ -29,7 +29,6 @@ final class RedisParameters {
     replicationTuning(table);
     memory(table);
     encodings(table);
-    SeriesParameters.declare(table);
     limits(table);
     observation(table);
     cluster(table);
@@ -251,14 +250,11 @@ final class RedisParameters {
         .alias("zset-max-ziplist-entries")
         .tunable();
     t.integer("zset-max-listpack-value", 64, 0, LONG).alias("zset-max-ziplist-value").tunable();
-    t.memory("bf.bloom-memory-usage-limit", 128L << 20, 0, 500L << 20).tunable();
     t.memory("hll-sparse-max-bytes", 3000, 0, LONG).tunable();
     t.integer("stream-idmp-duration", 100, 1, 86_400).tunable();
     t.integer("stream-idmp-maxsize", 100, 1, 10_000).tunable();
     t.memory("stream-node-max-bytes", 4096, 0, LONG).tunable();
     t.integer("stream-node-max-entries", 100, 0, LONG).tunable();
-    t.memory("json.max-document-size", 64L << 20, 0, LONG).tunable();
-    t.integer("json.max-path-limit", 128, 1, 512).tunable();
   }
 
   private static void limits(ConfigTable.Builder t) {

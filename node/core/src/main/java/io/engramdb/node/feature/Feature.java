@@ -4,6 +4,8 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.KeyedState;
 import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.LoggedState;
@@ -54,6 +56,15 @@ public interface Feature {
   default @Nullable ModuleInfo module() {
     return null;
   }
+
+  /** Adds the feature's directives, for nodes and for the tools that check a configuration. */
+  default void declareDirectives(ConfigTable.Builder table) {}
+
+  /**
+   * Copies directives to the feature's {@link ValueLimits#part part} of a shard's limits, for its
+   * {@link #commands}. Tools do not call this, so replay must not depend on the values.
+   */
+  default void followDirectives(ConfigScope config, ValueLimits limits) {}
 
   /** The commands that need only their execution context. All logged commands belong here. */
   default List<CommandFamily> commands(ValueLimits limits) {

@@ -1,6 +1,7 @@
 package io.engramdb.node.feature;
 
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
@@ -62,6 +63,10 @@ public final class Features {
       }
     }
     return families;
+  }
+
+  public void declareDirectives(ConfigTable.Builder table) {
+    all.forEach(feature -> feature.declareDirectives(table));
   }
 
   public ModuleTypes valueTypes() {

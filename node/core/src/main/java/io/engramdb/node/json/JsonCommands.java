@@ -35,7 +35,6 @@ import io.engramdb.node.command.ReplyMerge;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.commands.HelpReply;
-import io.engramdb.node.engine.value.ValueLimits;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -59,10 +58,10 @@ final class JsonCommands implements CommandFamily {
           "DEPTH <key>",
           "    Returns the nesting of the document.");
 
-  private final ValueLimits limits;
+  private final JsonParameters limits;
   private final Layout layout;
 
-  JsonCommands(ValueLimits limits, Layout layout) {
+  JsonCommands(JsonParameters limits, Layout layout) {
     this.limits = limits;
     this.layout = layout;
   }

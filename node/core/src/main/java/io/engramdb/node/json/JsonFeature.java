@@ -2,6 +2,8 @@ package io.engramdb.node.json;
 
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Feature;
@@ -16,8 +18,18 @@ public final class JsonFeature implements Feature {
   }
 
   @Override
+  public void declareDirectives(ConfigTable.Builder table) {
+    JsonParameters.declare(table);
+  }
+
+  @Override
+  public void followDirectives(ConfigScope config, ValueLimits limits) {
+    JsonParameters.of(limits).follow(config);
+  }
+
+  @Override
   public List<CommandFamily> commands(ValueLimits limits) {
-    return List.of(new JsonCommands(limits, Layout.DEFAULT));
+    return List.of(new JsonCommands(JsonParameters.of(limits), Layout.DEFAULT));
   }
 
   @Override

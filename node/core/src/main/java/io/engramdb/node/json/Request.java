@@ -7,7 +7,6 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.engine.value.ValueType;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,7 +23,7 @@ final class Request {
   final @Nullable SourceRules source;
 
   private final String command;
-  private final ValueLimits limits;
+  private final JsonParameters limits;
 
   /** A value of the request, with its nesting. */
   record Argument(Json value, int depth) {}
@@ -34,7 +33,7 @@ final class Request {
       ExecutionContext context,
       Args args,
       ReplyWriter reply,
-      ValueLimits limits,
+      JsonParameters limits,
       Layout layout,
       @Nullable Dialect dialect) {
     this.command = command;

@@ -21,7 +21,6 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.commands.ScoreText;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -43,9 +42,6 @@ public final class Sketches {
   public static final List<KeySpec> READ_KEY = List.of(KeySpec.key(1).with(RO, ACCESS));
   public static final List<KeySpec> ADDED_KEY = List.of(KeySpec.key(1).with(RW, INSERT));
   public static final List<KeySpec> UPDATED_KEY = List.of(KeySpec.key(1).with(RW, UPDATE));
-
-  /** The defaults for replay and for regions' operations, which no setting may affect. */
-  public static final ValueLimits BUILT_IN = new ValueLimits();
 
   private Sketches() {}
 

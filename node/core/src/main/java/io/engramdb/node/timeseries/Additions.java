@@ -8,7 +8,6 @@ import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.OperationRecorder;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +15,7 @@ import java.util.OptionalDouble;
 
 /** TS.ADD, TS.MADD, TS.INCRBY and TS.DECRBY. They log every timestamp as a number. */
 @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
-record Additions(ValueLimits limits) {
+record Additions(SeriesParameters limits) {
   private static final CommandError BAD_TIME = SeriesErrors.of("invalid timestamp");
   private static final CommandError BAD_VALUE = SeriesErrors.of("invalid value");
   private static final CommandError OVERFLOW = SeriesErrors.of("the result would be infinite");

@@ -3,12 +3,10 @@ package io.engramdb.node.timeseries;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.Numbers;
-import io.engramdb.node.config.SeriesParameters;
-import io.engramdb.node.config.SeriesParameters.PolicyRule;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.engine.value.HeapSize;
-import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.timeseries.SeriesParameters.PolicyRule;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -21,13 +19,14 @@ record Creation(Settings settings, Labels labels, List<PolicyRule> policy) {
   /** A label's place in the index, without its text. */
   static final int LABEL_BYTES = 128;
 
-  static Creation of(ExecutionContext context, Args args, Options options, ValueLimits limits) {
+  static Creation of(
+      ExecutionContext context, Args args, Options options, SeriesParameters limits) {
     Settings defaults = context.replaying() ? Settings.STANDARD : Settings.of(limits.series);
     return new Creation(options.over(defaults), options.labels(args), List.of());
   }
 
   /** The same with the rules of {@code ts-compaction-policy}, which replay finds in the log. */
-  Creation withPolicy(ExecutionContext context, ValueLimits limits) {
+  Creation withPolicy(ExecutionContext context, SeriesParameters limits) {
     String text = context.replaying() ? "" : limits.series.compactionPolicy();
     if (text.isEmpty()) {
       return this;
@@ -45,7 +44,7 @@ record Creation(Settings settings, Labels labels, List<PolicyRule> policy) {
   }
 
   /** The destinations that the policy gives the request's key if that is new. */
-  static List<byte[]> destinations(Args args, ValueLimits limits) {
+  static List<byte[]> destinations(Args args, SeriesParameters limits) {
     String text = limits.series.compactionPolicy();
     return text.isEmpty()
         ? List.of()

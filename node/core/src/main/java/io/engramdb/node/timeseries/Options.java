@@ -1,7 +1,6 @@
 package io.engramdb.node.timeseries;
 
 import io.engramdb.node.command.Args;
-import io.engramdb.node.config.SeriesParameters;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 

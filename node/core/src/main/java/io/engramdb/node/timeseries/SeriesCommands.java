@@ -39,14 +39,13 @@ import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
-import io.engramdb.node.engine.value.ValueLimits;
 import java.util.List;
 
 /**
  * The {@code TS.*} commands that name keys; the others are {@link LabelCommands}. Upstream
  * behaviour: RedisTimeSeries 8.10.
  */
-record SeriesCommands(ValueLimits limits) implements CommandFamily {
+record SeriesCommands(SeriesParameters limits) implements CommandFamily {
 
   @Override
   public void register(CommandTable.Builder table) {

@@ -1,6 +1,5 @@
 package io.engramdb.node.timeseries;
 
-import io.engramdb.node.config.SeriesParameters;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;

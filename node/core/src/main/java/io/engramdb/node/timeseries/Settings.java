@@ -3,7 +3,6 @@ package io.engramdb.node.timeseries;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.Numbers;
-import io.engramdb.node.engine.value.SeriesDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -5,6 +5,8 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueDivider;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -26,8 +28,18 @@ public final class TimeSeriesFeature implements Feature {
   }
 
   @Override
+  public void declareDirectives(ConfigTable.Builder table) {
+    SeriesParameters.declare(table);
+  }
+
+  @Override
+  public void followDirectives(ConfigScope config, ValueLimits limits) {
+    SeriesParameters.of(limits).follow(config);
+  }
+
+  @Override
   public List<CommandFamily> commands(ValueLimits limits) {
-    return List.of(new SeriesCommands(limits));
+    return List.of(new SeriesCommands(SeriesParameters.of(limits)));
   }
 
   @Override

@@ -40,15 +40,6 @@ class ConfigCommandsTest {
   }
 
   @Test
-  void theLimitsOfSearchWaitForTheirFeatureVersion() {
-    assertEquals("+OK", harness.run("CONFIG", "SET", "search-min-prefix", "2"));
-    String refusal = harness.run("CONFIG", "SET", "search-min-prefix", "1");
-    assertTrue(refusal.startsWith("-ERR 'search-min-prefix' needs feature version 3"), refusal);
-    harness.keyspaces.features().set(FeatureVersion.LATEST);
-    assertEquals("+OK", harness.run("CONFIG", "SET", "search-min-prefix", "1"));
-  }
-
-  @Test
   void onlyTheNewPoliciesAndEventClassesWaitForTheirFeatureVersion() {
     String policy = "maxmemory-policy";
     String events = "notify-keyspace-events";

@@ -68,14 +68,14 @@ class JsonLimitsTest {
     refused("LIMIT", "JSON.ARRINSERT", "k", "$.a", "0", nested(127));
     assertEquals(List.of(1L), shard.call("JSON.ARRAPPEND", "k", "$.a", nested(126)));
     assertEquals(128L, shard.call("JSON.DEBUG", "DEPTH", "k"));
-    shard.limits.jsonDepth = 1;
+    JsonParameters.of(shard.limits).jsonDepth = 1;
     assertEquals(List.of(2L), shard.call("JSON.ARRAPPEND", "k", "$.a", "1"));
   }
 
   @Test
   void theDeepestDocumentAndPathFitASmallStack() throws InterruptedException {
     int depth = JsonParser.MAX_DEPTH;
-    shard.limits.jsonDepth = depth;
+    JsonParameters.of(shard.limits).jsonDepth = depth;
     String document = "{\"a\":".repeat(depth) + "\"" + "x".repeat(3000) + "\"" + "}".repeat(depth);
     String filters = "[?@".repeat(FilterParser.MAX_NESTING) + "]".repeat(FilterParser.MAX_NESTING);
     List<@Nullable Object> replies = new ArrayList<>();
@@ -98,7 +98,7 @@ class JsonLimitsTest {
   void everyEditObeysTheSizeLimit() {
     String document = "{\"s\":\"\",\"a\":[1,2,3,4],\"n\":9,\"b\":true}";
     set(document);
-    shard.limits.jsonDocumentBytes = document.length();
+    JsonParameters.of(shard.limits).jsonDocumentBytes = document.length();
     refused("LIMIT", "JSON.SET", "k", "$", document.replace("9", "10"));
     refused("LIMIT", "JSON.SET", "k", "$.a[*]", "10");
     refused("LIMIT", "JSON.MERGE", "k", "$", "{\"z\":1}");
@@ -108,7 +108,7 @@ class JsonLimitsTest {
     refused("LIMIT", "JSON.TOGGLE", "k", "$.b");
     refused("LIMIT", "JSON.MSET", "other", "$", "1", "k", "$.n", "1", "k", "$.z", "1");
     assertEquals(0L, shard.call("EXISTS", "other"));
-    shard.limits.jsonDocumentBytes = 5;
+    JsonParameters.of(shard.limits).jsonDocumentBytes = 5;
     assertEquals("8", shard.call("JSON.NUMINCRBY", "k", "n", "-1"));
     assertEquals(1L, shard.call("JSON.DEL", "k", "$.a"));
   }

@@ -180,13 +180,13 @@ class JsonRdbTest {
 
   @Test
   void onlyTheFixedLimitsApply() throws IOException {
-    shard.limits.jsonDepth = 1;
-    shard.limits.jsonDocumentBytes = 1;
+    JsonParameters.of(shard.limits).jsonDepth = 1;
+    JsonParameters.of(shard.limits).jsonDocumentBytes = 1;
     for (ModuleData deepest : nested(JsonParser.MAX_DEPTH)) {
       assertEquals(2 * JsonParser.MAX_DEPTH + 4, String.valueOf(loaded(deepest)).length());
     }
     JsonShard.document(shard.replay(JsonShard.TINY), "k").validate();
-    shard.limits.jsonDocumentBytes = 0;
+    JsonParameters.of(shard.limits).jsonDocumentBytes = 0;
     for (int depth : new int[] {JsonParser.MAX_DEPTH + 1, 100_000}) {
       for (ModuleData tooDeep : nested(depth)) {
         refused("recursion limit exceeded", tooDeep);

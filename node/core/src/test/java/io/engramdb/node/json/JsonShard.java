@@ -88,7 +88,10 @@ final class JsonShard {
   private static CommandTable table(ValueLimits limits, Layout layout) {
     CommandTable.Builder table = new CommandTable.Builder();
     for (CommandFamily family : AllCommands.dataFamilies(limits)) {
-      table.include(family instanceof JsonCommands ? new JsonCommands(limits, layout) : family);
+      table.include(
+          family instanceof JsonCommands
+              ? new JsonCommands(JsonParameters.of(limits), layout)
+              : family);
     }
     return table.build();
   }
@@ -154,8 +157,8 @@ final class JsonShard {
   /** Replays the whole log on a replica with another layout and the lowest limits. */
   Keyspaces replay(Layout layout) {
     ValueLimits lowest = new ValueLimits();
-    lowest.jsonDepth = 1;
-    lowest.jsonDocumentBytes = 1;
+    JsonParameters.of(lowest).jsonDepth = 1;
+    JsonParameters.of(lowest).jsonDocumentBytes = 1;
     Keyspaces replica = newKeyspaces();
     ReplayExecutor executor = new ReplayExecutor(table(lowest, layout), replica);
     log.forEach(record -> executor.apply(EPOCH, record));

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MurmurHash;
+import io.engramdb.node.bloom.BloomParameters;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
@@ -69,7 +70,7 @@ class BloomFilterTest {
   private void assertReplicaAgrees() {
     shard.commit();
     ValueLimits strict = new ValueLimits();
-    strict.bloomBytes = 0;
+    BloomParameters.of(strict).bloomBytes = 0;
     assertEquals(
         KeyspaceText.of(shard.keyspaces()), KeyspaceText.of(shard.replayed(strict, random)));
   }
@@ -193,7 +194,7 @@ class BloomFilterTest {
 
   @Test
   void forgedPayloadsAreRefusedOrUsable() throws IOException {
-    shard.limits().bloomBytes = 1 << 16;
+    BloomParameters.of(shard.limits()).bloomBytes = 1 << 16;
     int accepted = 0;
     for (int round = 0; round < ROUNDS; round++) {
       boolean valkey = random.nextBoolean();
@@ -234,7 +235,7 @@ class BloomFilterTest {
 
   @Test
   void forgedChunksAreRefusedOrUsable() {
-    shard.limits().bloomBytes = 1 << 16;
+    BloomParameters.of(shard.limits()).bloomBytes = 1 << 16;
     run("BF.RESERVE", "from", "0.01", "10");
     withItems("BF.MADD", "from", 100, 125);
     byte[] header = run("BF.SCANDUMP", "from", "0").elements().get(1).text().getBytes(ISO_8859_1);
@@ -301,7 +302,7 @@ class BloomFilterTest {
   @Test
   void aSourceIsFollowedPastAFullFilterAndTheConfiguredLimit() {
     shard.follow(true);
-    shard.limits().bloomBytes = 0;
+    BloomParameters.of(shard.limits()).bloomBytes = 0;
     assertNull(shard.replicate("BF.RESERVE", "k", "0.000001", "2", "NONSCALING"));
     assertNull(shard.replicate("BF.MADD", "k", "a", "b", "c"));
     assertNull(shard.replicate("BF.ADD", "k", "d"));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.feature.Feature;
 import io.engramdb.node.sketch.cuckoo.CuckooFeature;
+import io.engramdb.node.sketch.cuckoo.CuckooParameters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,7 +29,7 @@ class CuckooFilterTest {
 
   @Test
   void anItemIsFoundUntilItIsDeleted() throws IOException {
-    node.shard.limits().cuckooMaxFilters = 1000;
+    CuckooParameters.of(node.shard.limits()).cuckooMaxFilters = 1000;
     for (int round = 0; round < 24; round++) {
       node.run("DEL k");
       node.ok(
@@ -116,7 +117,7 @@ class CuckooFilterTest {
   @Test
   void aSourceIsFollowedPastTheConfiguredLimit() {
     node.shard.follow(true);
-    node.shard.limits().cuckooMaxFilters = 1;
+    CuckooParameters.of(node.shard.limits()).cuckooMaxFilters = 1;
     assertNull(node.shard.replicate("CF.ADD", "k", "a"));
     assertNull(node.shard.replicate("CF.ADD", "k", "b"));
     assertEquals("[:1 :1]", node.run("CF.MEXISTS k a b").toString());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.bloom.BloomParameters;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -11,6 +12,7 @@ import io.engramdb.node.scripts.ScriptFile.Block;
 import io.engramdb.node.scripts.ScriptFile.Directive;
 import io.engramdb.node.scripts.ScriptFile.Request;
 import io.engramdb.node.scripts.ScriptFile.Step;
+import io.engramdb.node.sketch.cuckoo.CuckooParameters;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -116,11 +118,11 @@ final class ScriptRunner {
       case "stream-node-max-bytes" -> limits.streamBlockBytes = value;
       case "stream-node-max-entries" -> limits.streamBlockEntries = value;
       case "proto-max-bulk-len" -> limits.stringBytes = value;
-      case "bf-initial-size" -> limits.bloomCapacity = value;
-      case "bf-expansion-factor" -> limits.bloomExpansion = value;
-      case "cf-initial-size" -> limits.cuckooCapacity = value;
-      case "cf-bucket-size" -> limits.cuckooBucketSize = value;
-      case "cf-max-expansions" -> limits.cuckooMaxFilters = value;
+      case "bf-initial-size" -> BloomParameters.of(limits).bloomCapacity = value;
+      case "bf-expansion-factor" -> BloomParameters.of(limits).bloomExpansion = value;
+      case "cf-initial-size" -> CuckooParameters.of(limits).cuckooCapacity = value;
+      case "cf-bucket-size" -> CuckooParameters.of(limits).cuckooBucketSize = value;
+      case "cf-max-expansions" -> CuckooParameters.of(limits).cuckooMaxFilters = value;
       default -> throw new IllegalArgumentException("no parameter " + name);
     }
   }

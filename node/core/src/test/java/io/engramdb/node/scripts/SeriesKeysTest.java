@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.engine.EvictionPolicy;
-import io.engramdb.node.engine.value.SeriesDefaults;
+import io.engramdb.node.timeseries.SeriesDefaults;
+import io.engramdb.node.timeseries.SeriesParameters;
 import java.util.Random;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -67,7 +68,7 @@ class SeriesKeysTest {
 
   @Test
   void thePolicyGivesImplicitlyCreatedSeriesTheirRules() {
-    series.shard.limits().series =
+    SeriesParameters.of(series.shard.limits()).series =
         new SeriesDefaults(0, true, 4096, "last", 0, 0, "max:10m:1h;avg:1M:2d:5m");
     series.run("TS.CREATE plain; TS.ADD a 1 3 LABELS l v; TS.ADD a 1 4; TS.ADD a 10 1");
     assertEquals(

@@ -9,9 +9,10 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyspaceValidator;
 import io.engramdb.node.engine.value.ModuleValue;
-import io.engramdb.node.engine.value.SeriesDefaults;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.timeseries.LabelCommands;
+import io.engramdb.node.timeseries.SeriesDefaults;
+import io.engramdb.node.timeseries.SeriesParameters;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -57,7 +58,7 @@ final class SeriesShard {
     shard.commit();
     KeyspaceValidator.validate(shard.keyspaces());
     ValueLimits limits = new ValueLimits();
-    limits.series = new SeriesDefaults(7, false, 64, "sum", 5, 5, "min:1s:1h");
+    SeriesParameters.of(limits).series = new SeriesDefaults(7, false, 64, "sum", 5, 5, "min:1s:1h");
     assertEquals(data(), KeyspaceText.of(shard.replayed()));
     assertEquals(data(), KeyspaceText.of(shard.replayed(limits, new Random(1))));
   }

@@ -12,6 +12,7 @@ import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.rdb.ValueDump;
+import io.engramdb.node.sketch.cuckoo.CuckooParameters;
 import io.engramdb.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -97,8 +98,8 @@ final class SketchShard {
   void assertReplicaAgrees() {
     shard.commit();
     ValueLimits other = new ValueLimits();
-    other.cuckooBucketSize = 7;
-    other.cuckooMaxFilters = 1;
+    CuckooParameters.of(other).cuckooBucketSize = 7;
+    CuckooParameters.of(other).cuckooMaxFilters = 1;
     assertEquals(
         KeyspaceText.of(shard.keyspaces()), KeyspaceText.of(shard.replayed(other, random)));
   }

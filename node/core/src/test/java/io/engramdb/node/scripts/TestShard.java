@@ -10,6 +10,9 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ReplyBuffer;
 import io.engramdb.node.commands.AllCommands;
 import io.engramdb.node.commands.TransactionCommands;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
+import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.EvictionPolicy;
 import io.engramdb.node.engine.ExpiryMode;
@@ -57,6 +60,8 @@ final class TestShard {
 
   /** One interpreter for all tests of this thread; scripts forget each other. */
   private static final ScriptHost SCRIPTS = new ScriptHost();
+
+  private static final Configuration DEFAULTS = new Configuration(ConfigTable.standard());
 
   private final ValueLimits limits;
   private final CommandTable table;
@@ -123,7 +128,8 @@ final class TestShard {
    */
   TestShard successor(long nowMs, long seed) {
     ValueLimits defaults = new ValueLimits();
-    try {
+    try (ConfigScope config = new ConfigScope(DEFAULTS)) {
+      Features.installed().all().forEach(feature -> feature.followDirectives(config, limits));
       for (Field field : ValueLimits.class.getFields()) {
         field.set(limits, field.get(defaults));
       }

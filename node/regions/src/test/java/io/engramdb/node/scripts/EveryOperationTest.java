@@ -5,16 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
+import io.engramdb.node.bloom.BloomParameters;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.json.JsonParameters;
 import io.engramdb.node.region.Operation;
 import io.engramdb.node.region.OperationCommand;
 import io.engramdb.node.scripts.ScriptFile.Block;
 import io.engramdb.node.scripts.ScriptFile.Directive;
 import io.engramdb.node.scripts.ScriptFile.Request;
 import io.engramdb.node.scripts.ScriptFile.Step;
+import io.engramdb.node.sketch.cuckoo.CuckooParameters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,11 +96,11 @@ class EveryOperationTest {
 
   private void replay(RecordingRegion origin, RecordingRegion peer, Path path, Block block) {
     peer.shard.limits().stringBytes = 1;
-    peer.shard.limits().jsonDepth = 1;
-    peer.shard.limits().bloomBytes = 1;
-    peer.shard.limits().bloomCapacity = 7;
-    peer.shard.limits().cuckooIterations = 7;
-    peer.shard.limits().cuckooMaxFilters = 1;
+    JsonParameters.of(peer.shard.limits()).jsonDepth = 1;
+    BloomParameters.of(peer.shard.limits()).bloomBytes = 1;
+    BloomParameters.of(peer.shard.limits()).bloomCapacity = 7;
+    CuckooParameters.of(peer.shard.limits()).cuckooIterations = 7;
+    CuckooParameters.of(peer.shard.limits()).cuckooMaxFilters = 1;
     peer.shard.limits().hyperLogLogSparseBytes = 0;
     for (Step step : block.steps()) {
       switch (step) {

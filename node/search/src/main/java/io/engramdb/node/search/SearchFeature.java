@@ -3,6 +3,7 @@ package io.engramdb.node.search;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
@@ -15,6 +16,7 @@ import io.engramdb.node.search.definitions.DropCommands;
 import io.engramdb.node.search.definitions.ParameterCommands;
 import io.engramdb.node.search.definitions.RefusedCommands;
 import io.engramdb.node.search.definitions.SearchImport;
+import io.engramdb.node.search.definitions.SearchParameters;
 import io.engramdb.node.search.definitions.SynonymCommands;
 import io.engramdb.node.search.fanout.PartServer;
 import io.engramdb.node.search.spelling.StoredDictionary;
@@ -31,6 +33,11 @@ public final class SearchFeature implements ServerFeature {
   @Override
   public ModuleInfo module() {
     return new ModuleInfo("search", 21005);
+  }
+
+  @Override
+  public void declareDirectives(ConfigTable.Builder table) {
+    SearchParameters.declare(table);
   }
 
   @Override

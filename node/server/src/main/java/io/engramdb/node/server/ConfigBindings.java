@@ -5,8 +5,8 @@ import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.engine.AccessRecord;
 import io.engramdb.node.engine.EvictionPolicy;
-import io.engramdb.node.engine.value.SeriesDefaults;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.feature.Feature;
 import io.engramdb.node.metrics.ShardMetrics;
 import io.engramdb.node.session.SessionRegistry;
 import io.engramdb.node.shard.Shard;
@@ -30,7 +30,9 @@ final class ConfigBindings {
   static void bind(ShardContext context, StorageAssembly storage, ClientAssembly clients) {
     ConfigBindings bindings = new ConfigBindings(context);
     bindings.bindValueLimits(storage.valueLimits());
-    bindings.bindSketchDefaults(storage.valueLimits());
+    for (Feature feature : context.features().all()) {
+      feature.followDirectives(context.scope(), storage.valueLimits());
+    }
     bindings.bindShard(storage.shard());
     bindings.bindClients(clients);
     bindings.bindMetrics(context.metrics());
@@ -50,42 +52,8 @@ final class ConfigBindings {
     scope.followNumber("stream-idmp-maxsize", n -> limits.idempotenceMessages = (int) n);
     scope.followNumber("stream-node-max-bytes", size -> limits.streamBlockBytes = size);
     scope.followNumber("stream-node-max-entries", n -> limits.streamBlockEntries = n);
-    scope.followNumber("bf.bloom-memory-usage-limit", bytes -> limits.bloomBytes = bytes);
     scope.followNumber("hll-sparse-max-bytes", size -> limits.hyperLogLogSparseBytes = size);
-    followLimit("json.max-path-limit", n -> limits.jsonDepth = n);
-    scope.followNumber("json.max-document-size", bytes -> limits.jsonDocumentBytes = bytes);
     scope.followNumber("proto-max-bulk-len", bytes -> limits.stringBytes = bytes);
-    scope.follow(
-        () -> limits.series = seriesDefaults(scope.configuration()),
-        "ts-retention-policy",
-        "ts-encoding",
-        "ts-chunk-size-bytes",
-        "ts-duplicate-policy",
-        "ts-ignore-max-time-diff",
-        "ts-ignore-max-val-diff",
-        "ts-compaction-policy");
-  }
-
-  private static SeriesDefaults seriesDefaults(Configuration configuration) {
-    return new SeriesDefaults(
-        configuration.number("ts-retention-policy"),
-        configuration.text("ts-encoding").equals("compressed"),
-        (int) configuration.number("ts-chunk-size-bytes"),
-        configuration.text("ts-duplicate-policy"),
-        configuration.number("ts-ignore-max-time-diff"),
-        Double.parseDouble(configuration.text("ts-ignore-max-val-diff")),
-        configuration.text("ts-compaction-policy"));
-  }
-
-  private void bindSketchDefaults(ValueLimits limits) {
-    scope.followText("bf-error-rate", rate -> limits.bloomErrorRate = Double.parseDouble(rate));
-    followLimit("bf-initial-size", n -> limits.bloomCapacity = n);
-    followLimit("bf-expansion-factor", n -> limits.bloomExpansion = n);
-    followLimit("cf-initial-size", n -> limits.cuckooCapacity = n);
-    followLimit("cf-bucket-size", n -> limits.cuckooBucketSize = n);
-    followLimit("cf-max-iterations", n -> limits.cuckooIterations = n);
-    followLimit("cf-expansion-factor", n -> limits.cuckooExpansion = n);
-    followLimit("cf-max-expansions", n -> limits.cuckooMaxFilters = n);
   }
 
   private void followLimit(String name, IntConsumer limit) {

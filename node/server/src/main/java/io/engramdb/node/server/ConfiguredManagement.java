@@ -1,7 +1,6 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.command.Management;
-import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigScope;
 import io.engramdb.node.config.Configuration;
@@ -100,7 +99,7 @@ final class ConfiguredManagement implements Management {
     Parameter parameter = configuration.table().find(name);
     if (parameter == null
         || parameter.access() != Parameter.Access.APPLICATIONS
-        || ClusterParameters.contains(parameter.name())) {
+        || parameter.clusterWide()) {
       return;
     }
     try {

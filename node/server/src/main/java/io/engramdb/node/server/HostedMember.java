@@ -67,7 +67,8 @@ final class HostedMember implements MemberExit {
   }
 
   private void serve(List<String> flags) throws ConfigException, IOException, InterruptedException {
-    Configuration configuration = ServerArguments.load(file, flags, System.getenv());
+    Configuration configuration =
+        ServerArguments.load(node.features(), file, flags, System.getenv());
     log.follow(configuration);
     LogSettings settings = LogSettings.of(configuration);
     node.admit(file, settings);

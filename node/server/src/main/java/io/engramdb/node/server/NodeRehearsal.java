@@ -39,7 +39,7 @@ final class NodeRehearsal implements RehearsalHost {
       throws ConfigException {
     return new ScratchMember(
         new DataMember(
-            ServerArguments.load(flags, Map.of()),
+            ServerArguments.load(node.features(), flags, Map.of()),
             new NodeRuntime(SHARES, SHARES * SHARE_BYTES, node.features()),
             new ScratchExit(onFailure)));
   }

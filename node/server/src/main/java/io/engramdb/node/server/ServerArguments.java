@@ -4,6 +4,7 @@ import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigSources;
 import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.feature.Features;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,16 +16,21 @@ final class ServerArguments {
 
   static Configuration load(List<String> words, Map<String, String> environment)
       throws ConfigException {
+    return load(Features.installed(), words, environment);
+  }
+
+  static Configuration load(Features features, List<String> words, Map<String, String> environment)
+      throws ConfigException {
     boolean hasFile = !words.isEmpty() && !words.getFirst().startsWith("--");
     Path file = hasFile ? Path.of(words.getFirst()) : null;
     List<String> flags = hasFile ? words.subList(1, words.size()) : words;
-    return load(file, flags, environment);
+    return load(features, file, flags, environment);
   }
 
   static Configuration load(
-      @Nullable Path file, List<String> flags, Map<String, String> environment)
+      Features features, @Nullable Path file, List<String> flags, Map<String, String> environment)
       throws ConfigException {
-    return ConfigSources.load(
-        ConfigTable.standard(), file, environment, flags, ConfiguredUsers::checkSyntax);
+    ConfigTable table = ConfigTable.with(features::declareDirectives);
+    return ConfigSources.load(table, file, environment, flags, ConfiguredUsers::checkSyntax);
   }
 }

@@ -1,7 +1,6 @@
 package io.engramdb.node.server;
 
 import io.engramdb.node.command.Args;
-import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.Parameter;
 import java.util.regex.Pattern;
@@ -23,7 +22,7 @@ record SharedParameters(Configuration configuration) {
         return false;
       }
       // The catalog distributes the others.
-      neededEverywhere |= !ClusterParameters.contains(parameter.name());
+      neededEverywhere |= !parameter.clusterWide();
     }
     return neededEverywhere;
   }

@@ -8,8 +8,9 @@ import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.ShardSlots;
-import io.engramdb.node.engine.value.SeriesDefaults;
 import io.engramdb.node.script.ScriptHost;
+import io.engramdb.node.timeseries.SeriesDefaults;
+import io.engramdb.node.timeseries.SeriesParameters;
 import io.engramdb.node.transaction.v1.Caller;
 import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Step;
@@ -34,7 +35,7 @@ class CreatedKeysTest {
         .keyspaces
         .slots()
         .load(ShardSlots.words(SlotSet.of(1, SlotSet.COUNT - 1), null, null, false));
-    created.node.limits.series =
+    SeriesParameters.of(created.node.limits).series =
         new SeriesDefaults(0, true, 4096, "block", 0, 0, "sum:10m:1h;max:1s:1d:5m");
     return created;
   }

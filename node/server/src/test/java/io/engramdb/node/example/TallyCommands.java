@@ -30,7 +30,7 @@ import io.engramdb.node.engine.Entry;
 import java.util.List;
 
 /** The commands that need only their execution context. */
-final class TallyCommands implements CommandFamily {
+record TallyCommands(TallyLimits limits) implements CommandFamily {
   static final CatalogKind NOTES = new CatalogKind("tally-note", true);
   static final String SINCE = "1.0.0";
 
@@ -39,7 +39,7 @@ final class TallyCommands implements CommandFamily {
     table.group(CommandGroup.MODULE, FeatureVersion.EXTENSIONS);
     List<KeySpec> changed = List.of(KeySpec.key(1).with(RW, ACCESS, UPDATE));
     table
-        .write("tally.add", SINCE, 4, changed, VERBATIM, TallyCommands::add)
+        .write("tally.add", SINCE, 4, changed, VERBATIM, this::add)
         .flags(DENYOOM)
         .add(Traits.STORES, KeyEvents.events(EventClass.MODULE, "tally.add"));
     table
@@ -65,9 +65,12 @@ final class TallyCommands implements CommandFamily {
   }
 
   /** {@code TALLY.ADD key index amount} replies with the new count, which wraps around. */
-  private static void add(ExecutionContext context, Args args, ReplyWriter reply) {
+  private void add(ExecutionContext context, Args args, ReplyWriter reply) {
     int index = index(args, 2);
     long amount = args.longAt(3);
+    if (!context.isReplicated() && amount > limits.maxAmount) {
+      throw CommandError.err("amount is too large");
+    }
     Entry entry = context.db().find(args.array(), args.offset(1), args.length(1));
     Tally tally = entry == null ? new Tally() : tally(entry);
     if (index >= tally.size()) {

@@ -1,6 +1,8 @@
 package io.engramdb.node.example;
 
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.engine.LoggedState;
 import io.engramdb.node.engine.value.ModuleType;
@@ -11,8 +13,18 @@ import java.util.List;
 /** Arrays of counters, with a unit for each shard and notes for the whole cluster. */
 public final class TallyFeature implements ServerFeature {
   @Override
+  public void declareDirectives(ConfigTable.Builder table) {
+    table.integer(TallyLimits.MAX_AMOUNT, Long.MAX_VALUE, 0, Long.MAX_VALUE).clusterWide();
+  }
+
+  @Override
+  public void followDirectives(ConfigScope config, ValueLimits limits) {
+    config.followNumber(TallyLimits.MAX_AMOUNT, max -> TallyLimits.of(limits).maxAmount = max);
+  }
+
+  @Override
   public List<CommandFamily> commands(ValueLimits limits) {
-    return List.of(new TallyCommands());
+    return List.of(new TallyCommands(TallyLimits.of(limits)));
   }
 
   @Override

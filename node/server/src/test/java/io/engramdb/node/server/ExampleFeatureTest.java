@@ -23,7 +23,8 @@ class ExampleFeatureTest {
   private static final String READS = "TALLY.GET t 2; TALLY.GET u 2; TALLY.UNIT; TALLY.NOTE t";
 
   private static void start(TestCluster cluster, int node) throws Exception {
-    cluster.start(node, SHARD, "cluster-enabled yes", "enable-debug-command yes");
+    cluster.start(
+        node, SHARD, "cluster-enabled yes", "enable-debug-command yes", "tally-max-amount 5");
   }
 
   @Test
@@ -38,6 +39,7 @@ class ExampleFeatureTest {
       Tallies.awaitFeatureVersion(cluster.direct(first));
 
       RespSocket client = cluster.endpoint(second);
+      check(client, "TALLY.ADD t 2 6", "-ERR amount is too large|");
       check(client, "TALLY.ADD t 2 5", ":5|");
       check(client, "TALLY.ADD t 2 1; TYPE t", ":6|+Tally-eng|");
       check(client, "TALLY.SETUNIT cars; TALLY.SETNOTE t bridge", "+OK|+OK|");
@@ -50,9 +52,11 @@ class ExampleFeatureTest {
       checkContains(replica, "TALLY.SETUNIT bikes", "-");
       check(cluster.direct(first), "TALLY.EDITS n" + second, ":3|");
 
+      check(cluster.direct(first), "CONFIG SET tally-max-amount 2", "+OK|");
       check(cluster.direct(first), "SAVE", "+OK|");
       check(cluster.direct(first), "FAILOVER TO 127.0.0.1 " + cluster.node(second).port, "+OK|");
       cluster.await(second, "INFO raft", "raft_state:leading");
+      check(client, "TALLY.ADD t 2 3", "-ERR amount is too large|");
       check(client, "TALLY.ADD t 2 1; TALLY.UNIT", ":7|$4|cars|");
       awaitEqual(cluster, second, first);
       check(replica, "TALLY.EDITS n" + first, ":4|");

@@ -44,7 +44,7 @@ final class LoneNode implements AutoCloseable {
     words.replaceAll(word -> word.equals("METRICS_PORT") ? "" + metricsPort : word);
     server =
         new DataMember(
-            ServerArguments.load(words, Map.of()),
+            ServerArguments.load(features, words, Map.of()),
             new NodeRuntime(1, Runtime.getRuntime().maxMemory(), features),
             MemberExit.PROCESS);
     server.start();

@@ -63,7 +63,8 @@ public final class TestNode implements MemberExit {
     lines.addAll(List.of(directives));
     Path file = Files.write(Files.createDirectories(directory).resolve("engram.conf"), lines);
     Configuration configuration =
-        ServerArguments.load(List.of(file.toString(), "--dir", directory.toString()), Map.of());
+        ServerArguments.load(
+            cluster.features, List.of(file.toString(), "--dir", directory.toString()), Map.of());
     failure = "";
     failureExpected = false;
     runtime =

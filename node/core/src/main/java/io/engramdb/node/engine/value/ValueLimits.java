@@ -1,5 +1,9 @@
 package io.engramdb.node.engine.value;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
 /**
  * Sizes up to which collections stay packed, and how long a string may get. CONFIG SET changes them
  * on any thread; a shard that sees a change a little later only packs a value otherwise, which no
@@ -49,47 +53,18 @@ public final class ValueLimits {
   /** Bytes of a sparse HyperLogLog at most (hll-sparse-max-bytes). */
   public volatile long hyperLogLogSparseBytes = 3000;
 
-  /** The deepest nesting that a write may give a JSON document (json.max-path-limit). */
-  public volatile int jsonDepth = 128;
-
-  /** The text that a JSON document may grow to, in bytes (json.max-document-size); 0: any. */
-  public volatile long jsonDocumentBytes = 64L << 20;
-
-  /** The size that a Bloom filter's bitmaps may grow to (bf.bloom-memory-usage-limit). */
-  public volatile long bloomBytes = 128L << 20;
-
-  /** The error rate of a new Bloom filter (bf-error-rate). */
-  public volatile double bloomErrorRate = 0.01;
-
-  /** Its capacity (bf-initial-size). */
-  public volatile int bloomCapacity = 100;
-
-  /** Its expansion (bf-expansion-factor); 0: it does not scale. */
-  public volatile int bloomExpansion = 2;
-
-  /** The capacity of a new cuckoo filter (cf-initial-size). */
-  public volatile int cuckooCapacity = 1024;
-
-  /** Its slots per bucket (cf-bucket-size). */
-  public volatile int cuckooBucketSize = 2;
-
-  /** The fingerprints that it moves before it grows (cf-max-iterations). */
-  public volatile int cuckooIterations = 20;
-
-  /** Its expansion (cf-expansion-factor); 0: it does not grow. */
-  public volatile int cuckooExpansion = 1;
-
-  /** The sub-filters at which a cuckoo filter refuses additions (cf-max-expansions). */
-  public volatile int cuckooMaxFilters = 32;
-
-  /** The defaults of a new time series. */
-  public volatile SeriesDefaults series = SeriesDefaults.STANDARD;
-
   /**
    * Bytes that a string may grow to (proto-max-bulk-len); never more than {@link
    * StringValue#MAX_BYTES}.
    */
   public volatile long stringBytes = 512L * 1024 * 1024;
+
+  private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
+
+  /** Returns a feature's own limits, which the first call creates. Commands keep the result. */
+  public <T> T part(Class<T> type, Supplier<T> defaults) {
+    return type.cast(parts.computeIfAbsent(type, _ -> defaults.get()));
+  }
 
   /** Limits that pack collections as these do, and refuse no string. */
   public ValueLimits packing() {

@@ -8,7 +8,6 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.OperationRecorder;
-import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.sketch.Sketches;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +29,9 @@ final class Creation {
   private boolean forbidden;
   private int firstItem = 2;
 
-  Creation(ExecutionContext context, ValueLimits configured) {
-    ValueLimits builtIn = Sketches.BUILT_IN;
-    ValueLimits defaults = context.replaying() ? builtIn : configured;
+  Creation(ExecutionContext context, CuckooParameters configured) {
+    CuckooParameters builtIn = CuckooParameters.BUILT_IN;
+    CuckooParameters defaults = context.replaying() ? builtIn : configured;
     bucketSize = defaults.cuckooBucketSize;
     capacity = Math.max(defaults.cuckooCapacity, 2L * bucketSize);
     iterations = defaults.cuckooIterations;

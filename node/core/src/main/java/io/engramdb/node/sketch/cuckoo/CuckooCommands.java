@@ -28,7 +28,6 @@ import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Traits;
 import io.engramdb.node.engine.Entry;
-import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.sketch.ChunkedArrays;
 import io.engramdb.node.sketch.SketchKeys;
 import io.engramdb.node.sketch.SketchLimits;
@@ -54,9 +53,9 @@ final class CuckooCommands implements CommandFamily {
 
   private static final int TABLE_SIZE = 16;
 
-  private final ValueLimits limits;
+  private final CuckooParameters limits;
 
-  CuckooCommands(ValueLimits limits) {
+  CuckooCommands(CuckooParameters limits) {
     this.limits = limits;
   }
 

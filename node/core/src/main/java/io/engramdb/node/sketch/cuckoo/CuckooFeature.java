@@ -5,6 +5,8 @@ import io.engramdb.node.base.LogText;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.ModuleInfo;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Feature;
@@ -23,8 +25,18 @@ public final class CuckooFeature implements Feature {
   }
 
   @Override
+  public void declareDirectives(ConfigTable.Builder table) {
+    CuckooParameters.declare(table);
+  }
+
+  @Override
+  public void followDirectives(ConfigScope config, ValueLimits limits) {
+    CuckooParameters.of(limits).follow(config);
+  }
+
+  @Override
   public List<CommandFamily> commands(ValueLimits limits) {
-    return List.of(new CuckooCommands(limits));
+    return List.of(new CuckooCommands(CuckooParameters.of(limits)));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.engramdb.node.search.definitions;
 
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.config.ConfigTable;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.search.model.QueryLimits;
 import java.util.Locale;
@@ -12,6 +14,7 @@ public record SearchParameters(Configuration configuration) {
   static final String MIN_PREFIX = "search-min-prefix";
   static final String MAX_EXPANSIONS = "search-max-prefix-expansions";
   static final String MAX_RESULTS = "search-max-search-results";
+  private static final String RESP3_REPLIES = "search-resp3-replies";
 
   /** An offset and a count of this size still add up to an int. */
   private static final int MOST_RESULTS = 1_000_000_000;
@@ -21,6 +24,24 @@ public record SearchParameters(Configuration configuration) {
     AUTO,
     MAPS,
     ARRAYS
+  }
+
+  public static void declare(ConfigTable.Builder t) {
+    t.integer(TIMEOUT, 10_000, 0, 86_400_000).tunable().clusterWide();
+    t.integer(DEFAULT_DIALECT, 1, 1, 4).tunable().clusterWide();
+    t.integer(MIN_PREFIX, 2, 1, Integer.MAX_VALUE)
+        .since(FeatureVersion.CLOCK_STEPS)
+        .tunable()
+        .clusterWide();
+    t.integer(MAX_EXPANSIONS, 0, 0, Long.MAX_VALUE)
+        .since(FeatureVersion.CLOCK_STEPS)
+        .tunable()
+        .clusterWide();
+    t.integer(MAX_RESULTS, 1_000_000, -1, Long.MAX_VALUE)
+        .since(FeatureVersion.CLOCK_STEPS)
+        .tunable()
+        .clusterWide();
+    t.oneOf(RESP3_REPLIES, "auto", "auto", "maps", "arrays").tunable().clusterWide();
   }
 
   /** The timeout of a request that has none of its own; 0 means none. */
@@ -42,7 +63,6 @@ public record SearchParameters(Configuration configuration) {
   }
 
   public Resp3Replies resp3Replies() {
-    return Resp3Replies.valueOf(
-        configuration.text("search-resp3-replies").toUpperCase(Locale.ROOT));
+    return Resp3Replies.valueOf(configuration.text(RESP3_REPLIES).toUpperCase(Locale.ROOT));
   }
 }

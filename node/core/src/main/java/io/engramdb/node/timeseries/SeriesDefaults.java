@@ -1,9 +1,6 @@
-package io.engramdb.node.engine.value;
-
-import org.jspecify.annotations.NullMarked;
+package io.engramdb.node.timeseries;
 
 /** The {@code ts-*} parameters. Times are in milliseconds. */
-@NullMarked
 public record SeriesDefaults(
     long retention,
     boolean compressed,

@@ -1,16 +1,20 @@
-package io.engramdb.node.config;
+package io.engramdb.node.timeseries;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.config.ConfigException;
+import io.engramdb.node.config.ConfigScope;
+import io.engramdb.node.config.ConfigTable;
+import io.engramdb.node.config.Configuration;
+import io.engramdb.node.config.ParameterType;
+import io.engramdb.node.engine.value.ValueLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code ts-*} parameters, which give new time series their defaults. */
-@NullMarked
 public final class SeriesParameters {
   public static final int MIN_CHUNK_BYTES = 48;
   public static final int MAX_CHUNK_BYTES = 1 << 20;
@@ -24,7 +28,14 @@ public final class SeriesParameters {
   /** One rule of {@code ts-compaction-policy}. All times are in milliseconds. */
   public record PolicyRule(String aggregator, long duration, long retention, long alignment) {}
 
+  /** The defaults of a new time series. */
+  public volatile SeriesDefaults series = SeriesDefaults.STANDARD;
+
   private SeriesParameters() {}
+
+  public static SeriesParameters of(ValueLimits limits) {
+    return limits.part(SeriesParameters.class, SeriesParameters::new);
+  }
 
   static void declare(ConfigTable.Builder t) {
     ParameterType chunkSize =
@@ -45,10 +56,33 @@ public final class SeriesParameters {
             t.integer("ts-ignore-max-time-diff", 0, 0, Long.MAX_VALUE),
             t.row("ts-ignore-max-val-diff", distance, "0"),
             t.integer("ts-retention-policy", 0, 0, Long.MAX_VALUE))) {
-      row.since(FeatureVersion.CLOCK_STEPS).tunable();
+      row.since(FeatureVersion.CLOCK_STEPS).tunable().clusterWide();
     }
     t.integer("ts-num-threads", 3, 1, 16).withoutEffect();
     t.text("ts-libmr-protocol", "internal").withoutEffect();
+  }
+
+  void follow(ConfigScope config) {
+    config.follow(
+        () -> series = seriesDefaults(config.configuration()),
+        "ts-retention-policy",
+        "ts-encoding",
+        "ts-chunk-size-bytes",
+        "ts-duplicate-policy",
+        "ts-ignore-max-time-diff",
+        "ts-ignore-max-val-diff",
+        "ts-compaction-policy");
+  }
+
+  private static SeriesDefaults seriesDefaults(Configuration configuration) {
+    return new SeriesDefaults(
+        configuration.number("ts-retention-policy"),
+        configuration.text("ts-encoding").equals("compressed"),
+        (int) configuration.number("ts-chunk-size-bytes"),
+        configuration.text("ts-duplicate-policy"),
+        configuration.number("ts-ignore-max-time-diff"),
+        Double.parseDouble(configuration.text("ts-ignore-max-val-diff")),
+        configuration.text("ts-compaction-policy"));
   }
 
   public static boolean isChunkSize(long bytes) {
