@@ -1,12 +1,23 @@
 package io.engramdb.node.tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.extension.ServerFeature;
+import io.engramdb.node.server.ShardPicture;
+import io.engramdb.node.shard.CommitPipeline;
+import io.engramdb.node.shard.Lease;
+import io.engramdb.node.shard.LeaseKeeper;
+import io.engramdb.node.shard.ReadConfirmer;
+import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -23,13 +34,30 @@ class FeatureBoundaryTest {
   }
 
   @Test
-  void noFeatureUsesThePipelineOrTheLease() throws IOException {
-    assertEquals(Set.of(), classesWith("\\b(pipeline|leaseKeeper|lease)\\(\\)", FEATURES));
+  void noFeatureImportsTheShard() throws IOException {
+    assertEquals(Set.of(), classesWith("\\.(shard\\.|durability\\.Durable)Shard\\b", FEATURES));
   }
 
   @Test
-  void noFeatureWritesTheLimitsOfAShard() throws IOException {
-    assertEquals(Set.of(), classesWith("limits\\(\\)\\.\\w+\\s+=[^=]", FEATURES));
+  void nothingLeadsFromTheHostToTheShard() throws Exception {
+    ReachableTypes reachable = new ReachableTypes(ServerFeature.Host.class);
+    for (Class<?> hidden :
+        List.of(
+            Shard.class,
+            DurableShard.class,
+            CommitPipeline.class,
+            LeaseKeeper.class,
+            Lease.class,
+            ShardLimits.class)) {
+      assertNull(reachable.pathTo(hidden));
+    }
+    assertNotNull(reachable.pathTo(ReadConfirmer.class), "by a result");
+    assertNotNull(reachable.pathTo(ShardPicture.class), "by a cast");
+  }
+
+  @Test
+  void onlyTheCoreEndsARunItself() throws IOException {
+    assertEquals(Set.of(), classesWith("\\brunEnded\\b", "/node/(?!core/)\\w+/src/main/"));
   }
 
   @Test
