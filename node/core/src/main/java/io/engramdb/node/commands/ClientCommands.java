@@ -27,6 +27,7 @@ import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.MaintenanceNotices;
 import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
@@ -77,6 +78,8 @@ public final class ClientCommands implements CommandFamily {
           "    * SKIPME (YES|NO): never this one (default: yes)",
           "LIST [<option> <value> [...]]",
           "    All connections, or those that the options of KILL select, one per line.",
+          "MAINT_NOTIFICATIONS (ON|OFF) [MOVING-ENDPOINT-TYPE <type>]",
+          "    Receive a MOVING push before the endpoint's node stops.",
           "NO-EVICT (ON|OFF)",
           "    Keep this connection when connections are closed for want of memory.",
           "NO-TOUCH (ON|OFF)",
@@ -135,6 +138,11 @@ public final class ClientCommands implements CommandFamily {
         .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), Restriction.NONE);
     admin(table, "list", "2.4.0", -2, this::list)
         .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), MemoryCost.COPIED, Restriction.NONE);
+    // go-redis fails if one node accepts this and another refuses it.
+    plain(table, "maint_notifications", "7.2.0", -3, ClientCommands::maintNotifications)
+        .requires(FeatureVersion.EXTENDED_TRANSACTIONS)
+        .flags(CommandFlag.NO_MULTI, CommandFlag.ALLOW_BUSY, CommandFlag.KEEPS_BEHAVIOR)
+        .add(KEYLESS, Routing.of(Policy.SETTING));
     admin(table, "no-evict", "7.0.0", 3, ClientCommands::noEvict)
         .flags(CommandFlag.KEEPS_BEHAVIOR)
         .add(KEYLESS, Routing.of(Policy.SETTING), Restriction.NONE);
@@ -191,6 +199,12 @@ public final class ClientCommands implements CommandFamily {
     } else {
       throw CommandError.SYNTAX;
     }
+  }
+
+  /** {@code CLIENT MAINT_NOTIFICATIONS ON|OFF [option value]}; reply: OK; no effects; O(1). */
+  private static void maintNotifications(ExecutionContext context, Args args, ReplyWriter reply) {
+    var _ = MaintenanceNotices.parse(args);
+    reply.ok();
   }
 
   private static Row plain(

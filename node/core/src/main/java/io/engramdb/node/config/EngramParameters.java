@@ -27,6 +27,8 @@ final class EngramParameters {
     t.text("admin-bind", "").atStart();
     t.integer("admin-port", 0, 0, 65_535).atStart();
     t.integer("endpoint-port", 0, 0, 65_535).atStart();
+    // Not cluster-wide, so that no restored copy sends its clients to the original.
+    t.row("endpoint-address", new HostPortType(), "").atStart();
     t.integer("endpoint-timeout-ms", 10_000, 100, 3_600_000).tunable();
     t.bool("atomic-multi-key", false).since(FeatureVersion.CLOCK_STEPS).tunable();
     t.bool("atomic-multi-key-strict", false).since(FeatureVersion.EXTENDED_TRANSACTIONS).tunable();

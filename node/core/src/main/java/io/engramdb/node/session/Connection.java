@@ -55,6 +55,11 @@ public interface Connection extends ReplyBuffer.Sink {
   /** Closes when what was flushed has left. */
   void closeAfterFlush();
 
+  /** As {@link #closeAfterFlush}, for a client that expects no close and may still be sending. */
+  default void closeWithoutReset() {
+    closeAfterFlush();
+  }
+
   /** Closes at once. */
   void close();
 }

@@ -48,6 +48,12 @@ public interface Relay {
 
   void leadershipLost();
 
+  /** The node stops. Called before a blocked command is cancelled. */
+  void draining();
+
+  /** All replies have left. Returns true if the relay has added a frame before the close. */
+  boolean addsLastFrame();
+
   /**
    * The session has ended.
    *

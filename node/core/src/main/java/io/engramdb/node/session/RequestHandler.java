@@ -48,6 +48,15 @@ public interface RequestHandler {
   /** The client has closed its side, and its last request is submitted. */
   void inputClosed();
 
+  /** Whether the client is between MULTI and EXEC, and cannot continue on another connection. */
+  boolean inTransaction();
+
+  /**
+   * The node stops, and submits no further request, including one that waits. Cancels a blocked
+   * command, answers all that has run, and then calls {@link Connection#closeAfterFlush}.
+   */
+  void drain();
+
   /** The socket has taken output. */
   void writable();
 

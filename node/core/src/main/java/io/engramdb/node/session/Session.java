@@ -287,7 +287,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   /** Returns why the shard cannot take the request, and then registers to be resumed. */
   private WaitReason shardWait(@Nullable CommandSpec spec, Args args) {
     boolean paused = registry.isPaused(spec, args, client);
-    if (!shard.admits(spec, client) || paused) {
+    if (!shard.admits(spec, client) || paused || registry.awaitsPrimary(spec, args, client)) {
       shard.clients().stall(this);
       if (paused) {
         return WaitReason.PAUSE;
@@ -795,6 +795,22 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     closeIfDone();
   }
 
+  @Override
+  public boolean inTransaction() {
+    return client.transaction.open && relay == null;
+  }
+
+  @Override
+  public void drain() {
+    if (relay != null) {
+      relay.draining();
+    }
+    waitReason = WaitReason.NONE;
+    // This also ends the pushes, which could keep the output from ever becoming empty.
+    client.closeAfterReply |= pending == null;
+    inputClosed();
+  }
+
   /** What was sent has left; a client that was too slow may go on. */
   @Override
   public void writable() {
@@ -910,7 +926,11 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     boolean waits = pending != null || waitReason != WaitReason.NONE;
     boolean done = client.closeAfterReply || (input == Input.DRAINED && !waits);
     if (done && !closed && replies.isEmpty() && !activeInTurn) {
-      connection.closeAfterFlush();
+      if (relay == null && closeAfterRedirect) {
+        connection.closeWithoutReset();
+      } else if (relay == null || !relay.addsLastFrame()) {
+        connection.closeAfterFlush();
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.node.shard.ShardState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class SessionRegistry implements ClientDirectory {
   private Map<CommandSpec, CommandSpec> sentinelCommands = Map.of();
   private long nextLoginCheckMs;
   private Relay.Handshake handshake = (_, _, _) -> false;
+  private RequestHold primaryHold = (_, _, _) -> false;
   private long nextId = 1;
   private long acceptedCount;
   private final ClientPause generalPause = new ClientPause();
@@ -128,6 +130,17 @@ public final class SessionRegistry implements ClientDirectory {
   /** Accepts connections from endpoints; call before the first client connects. */
   public void onHandshake(Relay.Handshake newHandshake) {
     handshake = newHandshake;
+  }
+
+  /** Sets which requests wait for a new primary; call before the first client connects. */
+  public void awaitPrimaryBy(RequestHold wait) {
+    primaryHold = wait;
+  }
+
+  boolean awaitsPrimary(@Nullable CommandSpec spec, Args args, ClientState client) {
+    return shard.state() != ShardState.LEADING
+        && spec != null
+        && primaryHold.holds(spec, args, client);
   }
 
   Relay.Handshake handshake() {

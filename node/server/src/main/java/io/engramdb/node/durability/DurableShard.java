@@ -416,6 +416,11 @@ public final class DurableShard {
     return heardTerm > wasLeadingAtHandOver;
   }
 
+  /** Whether this node knows of a planned transfer whose successor has committed nothing yet. */
+  public boolean expectsSuccessor() {
+    return gate.followsRelease(heardIndex + 1) || (hasHandedOver() && !successorLeads());
+  }
+
   /** Whether this node has begun to hand over; any thread. */
   public boolean hasHandedOver() {
     return wasLeadingAtHandOver > 0;

@@ -81,6 +81,9 @@ public final class MonitoringPages {
   private Page ready() {
     return onShard(
         () -> {
+          if (services.control().shuttingDown()) {
+            return Page.text(503, "stopping");
+          }
           ShardStatus status = services.status();
           boolean serves = status.isPrimary();
           boolean follows = status.stateName().equals("following") && status.primary() != null;

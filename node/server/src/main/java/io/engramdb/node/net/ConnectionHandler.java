@@ -49,6 +49,8 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
     SERVING,
     /** Broke the protocol or a limit: its input is thrown away so that it can read why. */
     REFUSED,
+    /** Delivers its last replies. Its input is discarded, and it closes without a reset. */
+    DRAINING,
     CLOSED
   }
 
@@ -75,6 +77,10 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
 
   private boolean closing;
   private boolean lingering;
+
+  /** Set once the node stops, or the connection is {@link Stage#DRAINING} for another reason. */
+  private @Nullable ConnectionDrain drain;
+
   private boolean tickScheduled;
   private long lateBytes;
   private long receivedBytes;
@@ -141,6 +147,8 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
       RequestHandler current = session;
       if (stage == Stage.SERVING && current != null) {
         received(current, bytes);
+      } else if (drain != null) {
+        drain.expectClose();
       }
     } finally {
       bytes.release();
@@ -229,6 +237,54 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
     setReading(true);
   }
 
+  /** Whether the node stops, so that the request which is being submitted must not run. */
+  boolean withholds(RequestHandler current) {
+    return drain != null && drain.withholds(current, requestEnd());
+  }
+
+  /**
+   * Ends the connection because the node stops. Called repeatedly until it has closed.
+   *
+   * @param patient whether the client may still complete a transaction or pipeline
+   */
+  void drain(boolean patient) {
+    RequestHandler current = session;
+    if (current == null) {
+      close();
+    } else if (stage == Stage.SERVING) {
+      boolean unfinished = ensureDrain().isUnfinished(current, !pump.isDrained());
+      if (!patient || !unfinished) {
+        startDraining();
+        current.drain();
+      }
+    }
+  }
+
+  private ConnectionDrain ensureDrain() {
+    if (drain == null) {
+      drain = new ConnectionDrain(receivedBytes);
+    }
+    return drain;
+  }
+
+  private void startDraining() {
+    ConnectionDrain started = ensureDrain();
+    if (!pump.isDrained() || output.isBacklogged()) {
+      started.expectClose();
+    }
+    stage = Stage.DRAINING;
+    pump.stop();
+    setReading(true);
+  }
+
+  @Override
+  public void closeWithoutReset() {
+    if (stage == Stage.SERVING) {
+      startDraining();
+    }
+    closeAfterFlush();
+  }
+
   @Override
   public void writable() {
     if (output.isWaiting()) {
@@ -290,14 +346,14 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
-    if (stage != Stage.CLOSED) {
+    if (stage != Stage.CLOSED && !closing) {
       output.write(bytes, offset, length);
     }
   }
 
   @Override
   public void writePage(ReplyPages.Page page) {
-    if (stage != Stage.CLOSED) {
+    if (stage != Stage.CLOSED && !closing) {
       output.writePage(page);
     } else {
       page.release();
@@ -401,10 +457,9 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
       return;
     }
     closing = true;
-    boolean lingers = stage == Stage.REFUSED && !inputEnded;
     socket.whenSent(
         sent -> {
-          if (lingers && sent) {
+          if (sent && !inputEnded && (stage == Stage.REFUSED || stage == Stage.DRAINING)) {
             linger();
           } else {
             close();
@@ -419,7 +474,11 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
   private void linger() {
     lingering = true;
     socket.shutdownOutput();
-    server.schedule(this::close, LINGER_MS);
+    if (drain == null) {
+      server.schedule(this::close, LINGER_MS);
+    } else {
+      drain.linger(server, this::close);
+    }
   }
 
   @Override

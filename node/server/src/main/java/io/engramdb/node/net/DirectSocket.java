@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -46,7 +47,13 @@ record DirectSocket(Channel channel) implements ClientSocket {
   @Override
   public void shutdownOutput() {
     if (channel instanceof DuplexChannel duplex) {
-      duplex.shutdownOutput();
+      SslHandler tls = channel.pipeline().get(SslHandler.class);
+      if (tls == null) {
+        duplex.shutdownOutput();
+      } else {
+        // Without close_notify, a TLS client reports a truncated stream.
+        tls.closeOutbound().addListener(_ -> duplex.shutdownOutput());
+      }
     }
   }
 

@@ -156,6 +156,9 @@ final class RequestPump {
   private boolean submit(RequestHandler session, Outcome outcome) {
     switch (outcome) {
       case REQUEST -> {
+        if (connection.withholds(session)) {
+          return false;
+        }
         Args request = decoder.args();
         return connection.serves(session, request) ? session.submit(request) : reject(session);
       }

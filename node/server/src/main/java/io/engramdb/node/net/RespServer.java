@@ -225,6 +225,10 @@ public final class RespServer {
     return ioThreads;
   }
 
+  List<ConnectionHandler> connections() {
+    return List.copyOf(connections);
+  }
+
   /** Connections now; loop only. */
   public int connectionCount() {
     return connections.size();

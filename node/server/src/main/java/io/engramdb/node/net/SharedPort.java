@@ -189,6 +189,11 @@ public final class SharedPort implements AutoCloseable {
     }
   }
 
+  /** Whether no node listens on the address. */
+  public boolean isVacant() {
+    return listeners.isVacant();
+  }
+
   /** Stops listening. Connections stay. */
   @Override
   public void close() {

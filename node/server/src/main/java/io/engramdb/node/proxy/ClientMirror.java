@@ -3,6 +3,7 @@ package io.engramdb.node.proxy;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClientState.ReplyMode;
+import io.engramdb.node.command.MaintenanceNotices;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.Subscriptions.Kind;
 import io.engramdb.node.net.Link;
@@ -23,6 +24,8 @@ final class ClientMirror {
 
   /** CLIENT CACHING applies to the next command or transaction. */
   boolean caching;
+
+  MaintenanceNotices notices = MaintenanceNotices.OFF;
 
   /** Null until the first primary has greeted the client. */
   private byte @Nullable [] settings;
@@ -51,6 +54,11 @@ final class ClientMirror {
 
   /** Applies the state that the endpoint owns, after a primary has accepted the command. */
   void succeeded(Operation operation) {
+    if (operation.policy == Policy.RESET) {
+      notices = MaintenanceNotices.OFF;
+    } else if (operation.spec != null && MaintenanceNotices.isChosenBy(operation.spec)) {
+      notices = MaintenanceNotices.parse(operation.args);
+    }
     if (operation.policy == Policy.CACHING) {
       caching = true;
     } else if (operation.policy == Policy.RESET && state.replyMode == ReplyMode.OFF) {

@@ -256,12 +256,12 @@ final class Dispatcher {
     }
     long waitedMs = endpoint.nowMs() - operation.waitingSinceMs;
     if (request.optional) {
-      if (route != null && route.isLive() && waitedMs < OPTIONAL_WAIT_MS) {
+      if (route != null && route.isLive() && waitedMs < OPTIONAL_WAIT_MS && client.mayWait()) {
         return false;
       }
     } else {
       String shard = route == null ? "" : route.shard();
-      if (waitedMs < endpoint.timeoutMs() && !timedOut.contains(shard)) {
+      if (waitedMs < endpoint.timeoutMs() && !timedOut.contains(shard) && client.mayWait()) {
         return false;
       }
       timedOut.add(shard);

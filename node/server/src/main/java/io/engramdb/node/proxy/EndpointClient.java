@@ -9,6 +9,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EncodedReply;
+import io.engramdb.node.command.MaintenanceNotices;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.proxy.MemoryQueues.Verdict;
@@ -46,6 +47,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   private final SpanWait spanWait;
 
   private @Nullable Operation barrier;
+
+  /** Null until the node stops. */
+  private @Nullable EndpointDrain drain;
 
   /** The cost of the request that waits for its turn to start; 0 if none does. */
   private long wantedBytes;
@@ -357,6 +361,10 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     if (finishing) {
       dispatcher.trackLocalReads();
     }
+    if (drain != null && drain.dropsRemainder()) {
+      finish();
+      return;
+    }
     dispatcher.advance();
     if (closed) {
       return;
@@ -364,6 +372,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     boolean connected = dispatcher.backends.connect(endpoint.routes());
     order.deliver();
     order.flush();
+    if (drain != null) {
+      drain.cancelBlocked();
+    }
     serveLinks();
     account();
     endpoint.memory.enforce();
@@ -483,9 +494,47 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     peerClosed();
   }
 
+  @Override
+  public boolean inTransaction() {
+    return planner.inTransaction();
+  }
+
+  @Override
+  public void drain() {
+    drain = new EndpointDrain(order, endpoint::nowMs);
+    finishing = true;
+    advance();
+  }
+
+  /** Whether its requests may still wait for a primary. */
+  boolean mayWait() {
+    return drain == null || !drain.isOverdue();
+  }
+
+  /** The notice that the client can follow now. It would lose subscriptions and transactions. */
+  MaintenanceNotices followedNotices() {
+    boolean changesState = barrier != null && !barrier.isComplete() && !barrier.blocking;
+    boolean bound = changesState || planner.hasTransaction() || mirror.awaitsMessages();
+    return finishing || bound || mirror.state.protocol == 2
+        ? MaintenanceNotices.OFF
+        : mirror.notices;
+  }
+
+  /** Sends a message of the endpoint itself, ahead of the outstanding replies. */
+  void push(byte[] message) {
+    Operation push = order.addPush(null);
+    order.write(push, message);
+    order.complete(push);
+    advance();
+  }
+
+  long receivedBytes() {
+    return connection.receivedBytes();
+  }
+
   /** Closes without answering the outstanding requests. */
   void abort() {
-    if (slowReader) {
+    if (slowReader && drain == null) {
       disconnect();
     } else {
       finish();

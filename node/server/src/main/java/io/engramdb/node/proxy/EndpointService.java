@@ -140,6 +140,10 @@ public final class EndpointService implements SessionFactory {
     return true;
   }
 
+  List<EndpointClient> clients() {
+    return List.copyOf(clients);
+  }
+
   void retrySoon(EndpointClient client) {
     retrying.add(client);
   }

@@ -50,6 +50,9 @@ final class RelayedSession implements Relay {
   private boolean demoted;
   private boolean announcedEarly;
 
+  /** The node stops, and the endpoint may repeat every request that gets no reply. */
+  private boolean drained;
+
   // These describe the current request.
   private Policy policy = Policy.KEYED;
   private long expectedFingerprint;
@@ -252,8 +255,11 @@ final class RelayedSession implements Relay {
 
   @Override
   public boolean repeatsWait() {
-    return demoted
-        && (policy == Policy.WAIT || requireNonNull(client.lastCommand).has(CommandFlag.BLOCKING));
+    return demoted && waitsForEvent();
+  }
+
+  private boolean waitsForEvent() {
+    return policy == Policy.WAIT || requireNonNull(client.lastCommand).has(CommandFlag.BLOCKING);
   }
 
   @Override
@@ -276,6 +282,20 @@ final class RelayedSession implements Relay {
     } else {
       end(Frame.NOT_PRIMARY);
     }
+  }
+
+  @Override
+  public void draining() {
+    drained = !session.blocked() || waitsForEvent() || Policies.isRepeatable(client.lastCommand);
+  }
+
+  @Override
+  public boolean addsLastFrame() {
+    if (!drained || ended) {
+      return false;
+    }
+    end(Frame.NOT_PRIMARY);
+    return true;
   }
 
   private void end(Frame reason) {

@@ -8,8 +8,10 @@ import io.engramdb.node.net.BindAddress;
 import io.engramdb.node.net.ConnectionLimits;
 import io.engramdb.node.net.ListeningSocket;
 import io.engramdb.node.net.RespServer;
-import io.engramdb.node.net.SessionFactory;
+import io.engramdb.node.net.ServerDrain;
 import io.engramdb.node.net.TlsContexts;
+import io.engramdb.node.proxy.EndpointService;
+import io.engramdb.node.proxy.MovingNotices;
 import io.engramdb.node.resp.RespLimits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +44,7 @@ final class ClientPorts implements AutoCloseable {
   private final ConfigScope scope;
   private final RespServer server;
   private final ClientTls tls;
-  private final @Nullable SessionFactory endpoint;
+  private final @Nullable EndpointService endpoint;
 
   /** Changed at the start and by CONFIG SET, read when the node ends. */
   private final Map<Address, ListeningSocket> listening = new ConcurrentHashMap<>();
@@ -56,7 +58,7 @@ final class ClientPorts implements AutoCloseable {
       MemoryBudget budget,
       RespServer server,
       ClientTls tls,
-      @Nullable SessionFactory endpoint) {
+      @Nullable EndpointService endpoint) {
     this.endpoint = endpoint;
     this.configuration = scope.configuration();
     this.scope = scope;
@@ -211,6 +213,24 @@ final class ClientPorts implements AutoCloseable {
   void stopListening() {
     listening.values().forEach(ListeningSocket::close);
     listening.clear();
+  }
+
+  /** Sends clients elsewhere, and ends each connection after its last reply. */
+  void drain() {
+    String stableAddress = configuration.text("endpoint-address");
+    if (endpoint != null && !stableAddress.isEmpty()) {
+      // A client that follows the notice must not arrive here again.
+      for (Address address : List.copyOf(listening.keySet())) {
+        if (address.port == configuration.number("endpoint-port")) {
+          Objects.requireNonNull(listening.remove(address)).close();
+        }
+      }
+      MovingNotices.sendAndWait(endpoint, stableAddress);
+    }
+    stopListening();
+    if (!ServerDrain.run(server)) {
+      LOG.warn("Closing connections that have not drained in time; their last replies may be lost");
+    }
   }
 
   /** Closes ports and connections. */

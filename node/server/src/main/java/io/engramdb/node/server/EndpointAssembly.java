@@ -3,7 +3,6 @@ package io.engramdb.node.server;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.net.RespServer;
-import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.proxy.EndpointService;
 import io.engramdb.node.proxy.RelayHost;
 import io.engramdb.node.shard.Shard;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param sessions serves connections to {@code endpoint-port}; null if there is none
  */
 @NullMarked
-record EndpointAssembly(RelayHost host, @Nullable SessionFactory sessions) {
+record EndpointAssembly(RelayHost host, @Nullable EndpointService sessions) {
 
   static EndpointAssembly install(
       ShardContext context,

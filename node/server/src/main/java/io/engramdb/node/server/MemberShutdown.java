@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The orderly end of a member after SIGTERM or SHUTDOWN: an optional snapshot, the leadership
- * transfer, then closing client connections and the log.
+ * transfer, draining the client connections, then closing the log.
  */
 final class MemberShutdown implements ShardOperations.Stopper {
   private static final Logger LOG = LoggerFactory.getLogger(MemberShutdown.class);
@@ -37,7 +37,6 @@ final class MemberShutdown implements ShardOperations.Stopper {
   private final Supplier<@Nullable ShardRuntime> currentShard;
   private final Runnable closeMonitoring;
   private final MemberExit exit;
-  private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicBoolean stopping = new AtomicBoolean();
 
   /** The stop that waits for its snapshot; {@link #PAST_SNAPSHOT} once it has it, null if none. */
@@ -106,7 +105,8 @@ final class MemberShutdown implements ShardOperations.Stopper {
     ShardRuntime shard = currentShard.get();
     if (shard != null) {
       shard.backups().archive().markBeforeStop();
-      if (handOver) {
+      boolean transfers = handOver && (needsSuccessor || shard.hasOtherDataMembers());
+      if (transfers) {
         boolean handedOver = handOver(shard);
         if (aborted || (needsSuccessor && !handedOver)) {
           stopping.set(false);
@@ -116,9 +116,15 @@ final class MemberShutdown implements ShardOperations.Stopper {
         awaitSuccessor(shard.durable());
       }
       pastHandOver = true;
-      Thread limit = new Thread(this::exitIfLate, "shutdown-limit");
-      limit.setDaemon(true);
-      limit.start();
+      CountDownLatch drained = startTimeLimit();
+      shard.drainClients();
+      drained.countDown();
+      if (handOver && !transfers) {
+        // A node without replicas serves until its clients have left. The step-down then settles
+        // its part in other shards' transactions.
+        handOver(shard);
+      }
+      CountDownLatch closed = startTimeLimit();
       commitEarlyReplies(shard);
       closeMonitoring.run();
       shard.stop(true);
@@ -150,9 +156,16 @@ final class MemberShutdown implements ShardOperations.Stopper {
     }
   }
 
-  private void exitIfLate() {
+  /** Ends the member unless the result is counted down in time. */
+  private CountDownLatch startTimeLimit() {
+    CountDownLatch done = new CountDownLatch(1);
+    Thread.ofPlatform().name("shutdown-limit").daemon().start(() -> exitIfLate(done));
+    return done;
+  }
+
+  private void exitIfLate(CountDownLatch done) {
     try {
-      if (!closed.await(STOP_LIMIT_MS, TimeUnit.MILLISECONDS)) {
+      if (!done.await(STOP_LIMIT_MS, TimeUnit.MILLISECONDS)) {
         LOG.warn("not stopped within {} ms, ending all the same", STOP_LIMIT_MS);
         exit.stopped();
       }

@@ -70,6 +70,7 @@ final class ShardRuntime {
     encryption = EncryptionAssembly.create(context, storage, peers);
     replication = ReplicationAssembly.create(context, storage, clients);
     ShardPicture status = newStatus();
+    holdRequestsForSuccessor(status);
     backups.connect(context, storage, peers.asPeers(context, storage, status));
     slots =
         SlotAssembly.create(context, storage, peers, clients, replication.sources(), status, tls);
@@ -132,6 +133,13 @@ final class ShardRuntime {
             status::replicasOnline,
             replication.follower()::isLinked);
     storage.shard().start(commands.commands(), services);
+  }
+
+  private void holdRequestsForSuccessor(ShardPicture status) {
+    SuccessorWait successorWait =
+        new SuccessorWait(storage.durable(), context.scheduler(), status, context.clusterEnabled());
+    context.tasks().add(successorWait::tick);
+    clients.sessions().awaitPrimaryBy(successorWait);
   }
 
   private ShardPicture newStatus() {
@@ -206,6 +214,14 @@ final class ShardRuntime {
     }
   }
 
+  /** Ends the client connections of a planned stop. Not for the shard's thread. */
+  synchronized void drainClients() {
+    if (!stopped) {
+      sharedPort.giveUp();
+      ports.drain();
+    }
+  }
+
   /** Closes the ports, the background services and the log, which is enough before an exit. */
   synchronized void stop(boolean archiveTail) {
     if (stopped) {
@@ -252,6 +268,10 @@ final class ShardRuntime {
 
   AdminBackend admin() {
     return admin.backend();
+  }
+
+  boolean hasOtherDataMembers() {
+    return !storage.members().otherDataMembers().isEmpty();
   }
 
   boolean hasServed() {

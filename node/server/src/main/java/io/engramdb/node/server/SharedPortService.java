@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -34,6 +35,8 @@ final class SharedPortService implements AutoCloseable {
 
   /** Bounds how long a port refuses connections after its only listener has died. */
   private static final long INTERVAL_MS = 25;
+
+  private static final long TAKEOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(6 * INTERVAL_MS);
 
   private static final List<String> PORT_DIRECTIVES =
       List.of(
@@ -215,6 +218,18 @@ final class SharedPortService implements AutoCloseable {
 
   private void closeListeners() {
     listeners.forEach(listener -> listener.port().close());
+  }
+
+  /**
+   * Stops listening, and waits briefly for other nodes to take over, so that clients can reconnect.
+   */
+  void giveUp() {
+    close();
+    long startNanos = System.nanoTime();
+    while (listeners.stream().anyMatch(listener -> listener.port().isVacant())
+        && System.nanoTime() - startNanos < TAKEOVER_NANOS) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
+    }
   }
 
   /** Stops listening. Not for the shard's thread. */

@@ -445,6 +445,8 @@ class ConnectionCommandsTest {
   private static List<String> rowsBeyondRedis() {
     return List.of(
         "client|capa -3 noscript loading stale allow_busy @slow @connection",
+        "client|maint_notifications -3 noscript loading stale no_multi allow_busy @slow"
+            + " @connection",
         "client|consistency -2 noscript loading stale no_multi @slow @connection",
         "client|durability -2 noscript loading stale no_multi @slow @connection");
   }

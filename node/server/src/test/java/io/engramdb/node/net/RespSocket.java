@@ -72,6 +72,14 @@ public final class RespSocket implements AutoCloseable {
     }
   }
 
+  /** Waits for the next byte without consuming it, and returns whether the stream has ended. */
+  public boolean isAtEnd() throws IOException {
+    in.mark(1);
+    boolean ended = in.read() < 0;
+    in.reset();
+    return ended;
+  }
+
   /** Everything up to the end of the stream. */
   public String rest() throws IOException {
     return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);

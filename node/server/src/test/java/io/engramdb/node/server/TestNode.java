@@ -131,6 +131,12 @@ public final class TestNode implements MemberExit {
     }
   }
 
+  /** Stops as after SIGTERM. */
+  void stopAsPlanned() {
+    Objects.requireNonNull(runtime).stop();
+    stop();
+  }
+
   /** Sends a pipeline over a new connection and returns all replies. */
   public String ask(String... commands) {
     try (RespSocket client = new RespSocket(port)) {
