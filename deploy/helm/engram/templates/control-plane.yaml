@@ -179,6 +179,10 @@ spec:
               value: {{ toJson $template | sha256sum | quote }}
           ports:
             - {name: api, containerPort: 8600}
+          # The Service sends requests to a terminating pod for some seconds.
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           readinessProbe:
             tcpSocket: {port: 8600}
             periodSeconds: 2

@@ -31,7 +31,8 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         hasOwnImage,
         hasOwnImage,
         hasOwnImage || choosesPool(),
-        sharesRestore ? System.currentTimeMillis() : 0);
+        sharesRestore ? System.currentTimeMillis() : 0,
+        true);
   }
 
   /**
@@ -50,7 +51,8 @@ record DefaultsChoice(OperatorSettings settings, ClusterSpec spec, Supplier<List
         kept.atomicMultiKey(),
         kept.strictMultiKey(),
         kept.denseHeap() || choosesPool(),
-        0);
+        0,
+        kept.delaysStop() || restarts);
   }
 
   /** An earlier cluster opts in to the larger heap by naming the pool that it leaves. */

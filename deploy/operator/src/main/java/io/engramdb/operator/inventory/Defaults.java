@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param denseHeap whether heap and {@code maxmemory} follow the rule of feature version 4
  * @param sharedRestoreMs when a restore into several shards was accepted, so that their pods choose
  *     the same backup. Otherwise, and once the cluster has started, 0 and omitted
+ * @param delaysStop whether data nodes have a {@code preStop} hook
  */
 @NullMarked
 public record Defaults(
@@ -27,8 +28,9 @@ public record Defaults(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atomicMultiKey,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean strictMultiKey,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean denseHeap,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long sharedRestoreMs) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long sharedRestoreMs,
+    boolean delaysStop) {
   /** The behaviour of the operators that stored no defaults. */
   public static final Defaults ORIGINAL =
-      new Defaults("", false, false, false, false, false, false, 0);
+      new Defaults("", false, false, false, false, false, false, 0, false);
 }

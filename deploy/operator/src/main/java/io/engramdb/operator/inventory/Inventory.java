@@ -36,6 +36,10 @@ public record Inventory(
   private static final String DEFAULTS_KEY = "defaults.json";
 
   private static final int FORMAT = 1;
+
+  /** This default has its own entry, because earlier operators refuse unknown fields. */
+  private static final String DELAYS_STOP = "delaysStop";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** A change that lasts until the cluster has converged. */
@@ -79,6 +83,9 @@ public record Inventory(
       }
       if (entries.containsKey(DEFAULTS_KEY) && tree.path("desired") instanceof ObjectNode desired) {
         desired.set("defaults", JSON.readTree(entries.get(DEFAULTS_KEY)));
+        if (desired.path("defaults") instanceof ObjectNode defaults) {
+          defaults.put(DELAYS_STOP, Boolean.parseBoolean(entries.get(DELAYS_STOP)));
+        }
       }
       return JSON.treeToValue(tree, Inventory.class);
     } catch (JsonProcessingException e) {
@@ -89,8 +96,10 @@ public record Inventory(
   /** Returns the entries of the ConfigMap. */
   public Map<String, String> encode() {
     ObjectNode tree = JSON.valueToTree(this);
+    JsonNode delaysStop = tree.withObject("/desired/defaults").remove(DELAYS_STOP);
     JsonNode defaults = tree.withObject("/desired").remove("defaults");
-    return Map.of(KEY, tree.toString(), DEFAULTS_KEY, defaults.toString());
+    return Map.of(
+        KEY, tree.toString(), DEFAULTS_KEY, defaults.toString(), DELAYS_STOP, delaysStop.asText());
   }
 
   public ClusterSpec spec() {

@@ -50,6 +50,9 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
   public static final String SERVER = "engram";
   public static final String PREPARE = "prepare";
 
+  /** Services and load balancers send new connections to a terminating pod for some seconds. */
+  private static final List<String> PRE_STOP = List.of("sleep", "5");
+
   private static final String GUARD =
       String.format(
           Locale.ROOT,
@@ -174,6 +177,17 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
           port("metrics", Ports.METRICS));
       Optional.ofNullable(inventory.spec().backup())
           .ifPresent(backup -> draft.useStore(backup.access()));
+      if (inventory.desired().defaults().delaysStop()) {
+        draft
+            .container
+            .withNewLifecycle()
+            .withNewPreStop()
+            .withNewExec()
+            .withCommand(PRE_STOP)
+            .endExec()
+            .endPreStop()
+            .endLifecycle();
+      }
     }
   }
 

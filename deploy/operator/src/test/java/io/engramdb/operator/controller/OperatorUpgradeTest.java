@@ -2,14 +2,18 @@ package io.engramdb.operator.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.operator.SampleClusters;
 import io.engramdb.operator.inventory.Defaults;
 import io.engramdb.operator.inventory.Desired;
 import io.engramdb.operator.inventory.Inventory;
+import io.engramdb.operator.inventory.MemberEntry;
+import io.engramdb.operator.manifest.MemberPod;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.time.Instant;
@@ -38,7 +42,7 @@ class OperatorUpgradeTest {
   @Test
   void newClusterSelectsTheImagesCpuUnlessItsSpecChoosesAnother() {
     assertEquals(
-        new Defaults("amd64", true, true, true, true, true, true, 0),
+        new Defaults("amd64", true, true, true, true, true, true, 0, true),
         choice("", "amd64", "arm64").forNewCluster());
     assertEquals("amd64", choice("").forNewCluster().architecture());
     assertEquals("", choice("", "arm64").forNewCluster().architecture());
@@ -86,12 +90,27 @@ class OperatorUpgradeTest {
     DefaultsChoice mixed = choice("", "amd64", "arm64");
     assertEquals(Defaults.ORIGINAL, mixed.forRunningCluster(earlier, "engram:1", Set.of("amd64")));
     assertEquals(
-        new Defaults("amd64", false, false, false, false, false, false, 0),
+        new Defaults("amd64", false, false, false, false, false, false, 0, true),
         mixed.forRunningCluster(earlier, "engram:2", Set.of("amd64")));
     assertEquals(
-        new Defaults("", false, true, false, false, false, false, 0),
+        new Defaults("", false, true, false, false, false, false, 0, false),
         choice("network: {endpointServiceType: NodePort}")
             .forRunningCluster(earlier, "engram:1", Set.of("amd64")));
+  }
+
+  @Test
+  void dataNodesGetTheirPreStopHookWithARestartThatIsDueAnyway() {
+    assertNull(hooks(choice("").forRunningCluster(earlier, "engram:1", Set.of())));
+    Defaults upgraded = choice("").forRunningCluster(earlier, "engram:2", Set.of());
+    assertEquals(List.of("sleep", "5"), hooks(upgraded).getPreStop().getExec().getCommand());
+    Desired running = new Desired(earlier.spec(), "engram:2", List.of(), upgraded);
+    assertEquals(upgraded, choice("").forRunningCluster(running, "engram:2", Set.of()));
+  }
+
+  private static Lifecycle hooks(Defaults defaults) {
+    MemberEntry prepared = SampleClusters.running("").roster().members().getFirst();
+    MemberPod pod = new MemberPod(SampleClusters.planned("", defaults), prepared);
+    return pod.template().getSpec().getContainers().getFirst().getLifecycle();
   }
 
   @Test
@@ -133,7 +152,9 @@ class OperatorUpgradeTest {
   void membersAreNeverShutOutOfTheirMachines() {
     Set<String> machines = Set.of("amd64", "arm64");
     for (DefaultsChoice choice : List.of(choice("", "amd64", "arm64"), choice(""))) {
-      assertEquals(Defaults.ORIGINAL, choice.forRunningCluster(earlier, "engram:2", machines));
+      assertEquals(
+          new Defaults("", false, false, false, false, false, false, 0, true),
+          choice.forRunningCluster(earlier, "engram:2", machines));
     }
   }
 

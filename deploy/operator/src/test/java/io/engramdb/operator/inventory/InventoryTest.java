@@ -22,9 +22,11 @@ class InventoryTest {
   @Test
   void anEarlierOperatorFindsNoUnknownFields() {
     Inventory inventory =
-        SampleClusters.planned("", new Defaults("arm64", true, true, true, false, false, false, 0));
+        SampleClusters.planned(
+            "", new Defaults("arm64", true, true, true, false, false, false, 0, true));
     assertEquals(inventory, Inventory.decode(inventory.encode()));
     assertEquals(-1, inventory.encode().toString().indexOf("atomicMultiKey"));
+    assertEquals(-1, inventory.encode().values().toString().indexOf("delaysStop"));
     String text = inventory.encode().getOrDefault(Inventory.KEY, "");
     assertEquals(Defaults.ORIGINAL, Inventory.decode(text).desired().defaults());
     for (String field :
@@ -67,7 +69,7 @@ class InventoryTest {
             "defaults.json",
             Files.readString(Path.of("src/test/resources", file)));
     assertEquals(
-        new Defaults("amd64", false, true, true, true, strict, false, 1795338900123L),
+        new Defaults("amd64", false, true, true, true, strict, false, 1795338900123L, false),
         Inventory.decode(entries).desired().defaults());
   }
 

@@ -18,7 +18,7 @@ class NodeSizeTest {
     NodeSize size =
         NodeSize.of(
             SampleClusters.desired("size: {memory: " + limitMb + "Mi}").spec(),
-            new Defaults("", true, true, true, false, false, true, 0));
+            new Defaults("", true, true, true, false, false, true, 0, false));
 
     assertEquals(new String(printed, StandardCharsets.US_ASCII), (size.heapBytes() >> 20) + "\n");
   }

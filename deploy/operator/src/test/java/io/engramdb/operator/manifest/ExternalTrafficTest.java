@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NullMarked
 class ExternalTrafficTest {
   private static final Defaults CURRENT =
-      new Defaults("", false, true, false, false, false, false, 0);
+      new Defaults("", false, true, false, false, false, false, 0, false);
   private static final String OFFICE = "allowFrom: [{ipBlock: {cidr: 192.0.2.0/24}}]";
 
   @ParameterizedTest

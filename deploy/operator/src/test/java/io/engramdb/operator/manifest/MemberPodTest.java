@@ -88,7 +88,7 @@ class MemberPodTest {
 
   @Test
   void membersAndTasksFollowThePlatform() {
-    Defaults openShift = new Defaults("arm64", true, true, false, false, false, false, 0);
+    Defaults openShift = new Defaults("arm64", true, true, false, false, false, false, 0, false);
     Inventory inventory = SampleClusters.planned("backup: {store: 's3://b'}", openShift);
     for (PodSpec pod :
         List.of(

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.Lifecycle;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,14 +24,16 @@ final class ContainerLifecycle {
   private final String restartPolicy;
   private @Nullable Run run;
   private @Nullable Instant killAt;
+  private @Nullable Thread preStop;
   private ContainerState state = waiting("ContainerCreating", "");
   private ContainerState lastState = new ContainerState();
   private Instant nextStart = Instant.MIN;
   private int starts;
 
   ContainerLifecycle(Container container, String restartPolicy) {
-    if (container.getLifecycle() != null) {
-      throw new UnsupportedOperationException("lifecycle hooks");
+    Lifecycle hooks = container.getLifecycle();
+    if (hooks != null && (hooks.getPostStart() != null || hooks.getPreStop().getExec() == null)) {
+      throw new UnsupportedOperationException("other hooks than a preStop command");
     }
     this.container = container;
     this.restartPolicy = restartPolicy;
@@ -96,6 +99,16 @@ final class ContainerLifecycle {
   private void stop(ContainerRuntime.Instance instance, long graceSeconds) {
     if (killAt == null) {
       killAt = Instant.now().plusSeconds(graceSeconds);
+      Lifecycle hooks = container.getLifecycle();
+      if (hooks == null || graceSeconds == 0) {
+        instance.signal("TERM");
+      } else {
+        preStop =
+            Thread.startVirtualThread(
+                () -> instance.exec(hooks.getPreStop().getExec().getCommand()));
+      }
+    } else if (preStop != null && !preStop.isAlive()) {
+      preStop = null;
       instance.signal("TERM");
     } else if (Instant.now().isAfter(killAt)) {
       instance.kill();
@@ -105,6 +118,7 @@ final class ContainerLifecycle {
   private void ended(ContainerState exit, boolean podDeleted) {
     run = null;
     killAt = null;
+    preStop = null;
     state = exit;
     if (!podDeleted
         && (restartPolicy.equals("Always")
