@@ -55,6 +55,15 @@ final class Lzf {
 
   private int base = 1;
 
+  // The state of the present input between two scans. Positions are indexes of its array.
+  private int hashShift;
+  private int positionBias;
+  private int missLimit;
+  private int recentMisses;
+  private int nextPosition;
+  private int firstLiteral;
+  private int outSize;
+
   /**
    * Decompresses.
    *
@@ -130,6 +139,12 @@ final class Lzf {
    * @return bytes of the result, or 0 if it would be longer
    */
   int compress(byte[] in, int inOffset, int inSize, byte[] out, int maxSize) {
+    begin(inOffset, inSize);
+    return finish(in, inOffset, inOffset + inSize, out, maxSize);
+  }
+
+  /** Starts an input of that size, at an index of its array. */
+  void begin(int start, int inSize) {
     if (base > Integer.MAX_VALUE - inSize) {
       Arrays.fill(lastPosition, 0);
       base = 1;
@@ -140,9 +155,40 @@ final class Lzf {
     if (lastPosition.length < 1 << hashBits) {
       lastPosition = new int[1 << hashBits];
     }
-    int size = compressFrom(Integer.SIZE - hashBits, in, inOffset, inOffset + inSize, out, maxSize);
+    hashShift = Integer.SIZE - hashBits;
+    positionBias = base - start;
+    missLimit = inSize <= MAX_UNSKIPPED_BYTES ? 0 : MAX_MISSES;
+    recentMisses = 0;
+    nextPosition = start;
+    firstLiteral = start;
+    outSize = 0;
     base += inSize;
-    return Math.max(0, size);
+  }
+
+  /**
+   * Compresses a window of the input, as far as the bytes after it cannot affect the result.
+   *
+   * @return how many bytes the caller must drop from the window's start, or -1 if the result is too
+   *     long
+   */
+  int advance(byte[] window, int end, byte[] out, int maxSize) {
+    if (!scan(window, 0, end - MAX_MATCH - Integer.BYTES, end, out, maxSize)) {
+      return -1;
+    }
+    int fullRunsEnd = nextPosition - (nextPosition - firstLiteral) % MAX_LITERALS;
+    outSize = literals(window, firstLiteral, fullRunsEnd, out, outSize, maxSize);
+    int dropped = Math.max(0, nextPosition - MAX_DISTANCE);
+    positionBias += dropped;
+    nextPosition -= dropped;
+    firstLiteral = fullRunsEnd - dropped;
+    return outSize < 0 ? -1 : dropped;
+  }
+
+  /** Compresses the rest of the input, and returns what {@link #compress} does. */
+  int finish(byte[] in, int start, int end, byte[] out, int maxSize) {
+    return scan(in, start, end - Integer.BYTES, end, out, maxSize)
+        ? Math.max(0, literals(in, firstLiteral, end, out, outSize, maxSize))
+        : 0;
   }
 
   /** The positions at which this compressor has looked for a match without finding one. */
@@ -150,16 +196,18 @@ final class Lzf {
     return missedProbes;
   }
 
-  private int compressFrom(int shift, byte[] in, int start, int end, byte[] out, int maxSize) {
+  /** Writes the matches that begin up to {@code stop}. Returns false if there is no room. */
+  private boolean scan(byte[] in, int start, int stop, int end, byte[] out, int maxSize) {
     int[] table = lastPosition;
-    int bias = base - start;
+    int shift = hashShift;
+    int bias = positionBias;
     int last = end - Integer.BYTES;
-    int at = start;
-    int literalStart = at;
-    int to = 0;
-    int misses = 0;
-    int maxMisses = end - start <= MAX_UNSKIPPED_BYTES ? 0 : MAX_MISSES;
-    while (at <= last) {
+    int at = nextPosition;
+    int literalStart = firstLiteral;
+    int to = outSize;
+    int misses = recentMisses;
+    int maxMisses = missLimit;
+    while (at <= stop) {
       int three = three(in, at);
       int slot = hash(three, shift);
       int before = table[slot] - bias;
@@ -172,7 +220,7 @@ final class Lzf {
       }
       to = literals(in, literalStart, at, out, to, maxSize);
       if (to < 0 || to + 3 > maxSize) {
-        return -1;
+        return false;
       }
       int length = matchLength(in, before, at, end);
       to = match(at - before - 1, length - 2, out, to);
@@ -185,7 +233,11 @@ final class Lzf {
         table[hash(three(in, at - 1), shift)] = at - 1 + bias;
       }
     }
-    return literals(in, literalStart, end, out, to, maxSize);
+    nextPosition = at;
+    firstLiteral = literalStart;
+    outSize = to;
+    recentMisses = misses;
+    return true;
   }
 
   private static int three(byte[] in, int at) {

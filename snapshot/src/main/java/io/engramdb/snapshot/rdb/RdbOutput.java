@@ -192,13 +192,24 @@ final class RdbOutput {
   }
 
   private boolean writeCompressed(byte[] bytes, int size) throws IOException {
+    return writeCompressed(size, (with, to, maxSize) -> with.compress(bytes, 0, size, to, maxSize));
+  }
+
+  /** Compresses one string, with the result of {@link Lzf#compress}. */
+  @FunctionalInterface
+  interface Compression {
+    int run(Lzf lzf, byte[] out, int maxSize);
+  }
+
+  /** Returns false, and writes nothing, if the string does not shrink. */
+  boolean writeCompressed(int size, Compression compression) throws IOException {
     if (compressed.length < size) {
       compressed = new byte[size];
     }
     if (lzf == null) {
       lzf = new Lzf();
     }
-    int result = lzf.compress(bytes, 0, size, compressed, size - MIN_SAVING_BYTES);
+    int result = compression.run(lzf, compressed, size - MIN_SAVING_BYTES);
     if (result > 0) {
       writeByte(0xc3);
       writeLength(result);

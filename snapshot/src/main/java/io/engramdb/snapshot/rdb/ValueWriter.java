@@ -116,11 +116,11 @@ abstract class ValueWriter implements RdbVisitor {
 
   @Override
   public final StringSink beginString(RdbKey key, int length) throws IOException {
-    if (output.compresses()) {
-      return new JoiningSink(this, key, length);
-    }
     Invariant.check(form == Form.NONE, "a value begins within another one");
     writePrefix(key, RdbValueType.STRING);
+    if (output.compresses()) {
+      return new CompressingSink(output, length);
+    }
     output.writeLength(length);
     return chunk -> output.writeRaw(chunk, chunk.length);
   }

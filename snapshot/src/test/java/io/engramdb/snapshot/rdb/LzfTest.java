@@ -1,11 +1,14 @@
 package io.engramdb.snapshot.rdb;
 
+import static io.engramdb.snapshot.rdb.StringSink.CHUNK_BYTES;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.testing.Seeds;
+import java.io.IOException;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -43,13 +46,41 @@ class LzfTest {
       if (size > 0) {
         byte[] again = new byte[text.length - offset];
         assertTrue(Lzf.decompress(compressed, size, again, again.length), "seed " + seed);
-        assertArrayEquals(
-            java.util.Arrays.copyOfRange(text, offset, text.length), again, "seed " + seed);
+        assertArrayEquals(Arrays.copyOfRange(text, offset, text.length), again, "seed " + seed);
         in += again.length;
         out += size;
       }
     }
     assertTrue(out < in / 2, in + " bytes became " + out);
+  }
+
+  @Test
+  void chunksGiveTheSamePayloadAsOneArray() throws RdbRefusal {
+    long seed = Seeds.orRandom();
+    Random random = new Random(seed);
+    for (int round = 0; round < 300; round++) {
+      int rest = random.nextBoolean() ? random.nextInt(-4, 5) : random.nextInt(CHUNK_BYTES);
+      byte[] text = text(random, random.nextInt(2, 20) * CHUNK_BYTES + rest);
+      // With 97 % of noise, compression just begins to pay.
+      int percent = random.nextBoolean() ? random.nextInt(94, 101) : random.nextInt(100);
+      byte[] noise = new byte[text.length * percent / 100];
+      random.nextBytes(noise);
+      System.arraycopy(
+          noise, 0, text, random.nextInt(text.length - noise.length + 1), noise.length);
+
+      assertArrayEquals(
+          DumpPayload.encode(RdbVersion.REDIS_7_0, true, to -> to.string(new RdbKey(), text)),
+          DumpPayload.encode(RdbVersion.REDIS_7_0, true, to -> passChunks(text, to)),
+          "seed " + seed);
+    }
+  }
+
+  private static void passChunks(byte[] text, RdbVisitor to) throws IOException {
+    StringSink sink = to.beginString(new RdbKey(), text.length);
+    for (int at = 0; at < text.length; at += CHUNK_BYTES) {
+      sink.add(Arrays.copyOfRange(text, at, Math.min(text.length, at + CHUNK_BYTES)));
+    }
+    sink.end();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import io.engramdb.node.base.ChunkedBytes;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -28,11 +29,11 @@ final class LongestCommonSubsequence {
   private static final CommandError TOO_LARGE =
       CommandError.err("Insufficient memory, failed allocating transient memory for LCS");
 
-  private static final byte[] NOTHING = new byte[0];
+  private static final StringValue NOTHING = StringValue.zeros(0);
 
-  private final byte[] first;
+  private final StringValue first;
   private final int firstLength;
-  private final byte[] second;
+  private final StringValue second;
   private final int secondLength;
 
   /**
@@ -44,9 +45,9 @@ final class LongestCommonSubsequence {
 
   private LongestCommonSubsequence(
       @Nullable StringValue first, @Nullable StringValue second, boolean walksBack) {
-    this.first = first == null ? NOTHING : first.array();
+    this.first = first == null ? NOTHING : first;
     this.firstLength = first == null ? 0 : first.length();
-    this.second = second == null ? NOTHING : second.array();
+    this.second = second == null ? NOTHING : second;
     this.secondLength = second == null ? 0 : second.length();
     long cells = (long) firstLength * secondLength;
 
@@ -59,21 +60,33 @@ final class LongestCommonSubsequence {
     int[] previous = new int[secondLength + 1];
     int[] current = new int[secondLength + 1];
     for (int row = 0; row < firstLength; row++) {
-      for (int column = 0; column < secondLength; column++) {
-        if (first[row] == second[column]) {
-          current[column + 1] = previous[column] + 1;
-        } else if (previous[column + 1] > current[column]) {
-          current[column + 1] = previous[column + 1];
-          markAbove(row, column);
-        } else {
-          current[column + 1] = current[column];
-        }
+      for (int column = 0; column < secondLength; ) {
+        column = fillPiece(row, column, previous, current);
       }
       int[] swapped = previous;
       previous = current;
       current = swapped;
     }
     return previous[secondLength];
+  }
+
+  /** Fills a row along one array of the second string, and returns the next column. */
+  private int fillPiece(int row, int from, int[] previous, int[] current) {
+    byte wanted = first.byteAt(row);
+    byte[] piece =
+        second.chunks() instanceof ChunkedBytes chunks ? chunks.chunkAt(from) : second.array();
+    int end = Math.min(secondLength, from + piece.length);
+    for (int column = from; column < end; column++) {
+      if (wanted == piece[column - from]) {
+        current[column + 1] = previous[column] + 1;
+      } else if (previous[column + 1] > current[column]) {
+        current[column + 1] = previous[column + 1];
+        markAbove(row, column);
+      } else {
+        current[column + 1] = current[column];
+      }
+    }
+    return end;
   }
 
   private void markAbove(int row, int column) {
@@ -97,7 +110,7 @@ final class LongestCommonSubsequence {
     int row = firstLength - 1;
     int column = secondLength - 1;
     while (row >= 0 && column >= 0) {
-      if (first[row] == second[column]) {
+      if (first.byteAt(row) == second.byteAt(column)) {
         visitor.match(row, column);
         row--;
         column--;
@@ -112,7 +125,7 @@ final class LongestCommonSubsequence {
   private byte[] text() {
     byte[] text = new byte[commonLength];
     int[] at = {commonLength};
-    walkBack((row, column) -> text[--at[0]] = first[row]);
+    walkBack((row, column) -> text[--at[0]] = first.byteAt(row));
     return text;
   }
 
@@ -192,7 +205,7 @@ final class LongestCommonSubsequence {
       throw LENGTH_OR_INDEXES;
     }
     reserve(cx, first == null ? 0 : first.length(), second == null ? 0 : second.length(), !length);
-    var common = new LongestCommonSubsequence(flat(cx, first), flat(cx, second), !length);
+    var common = new LongestCommonSubsequence(first, second, !length);
     if (length) {
       reply.integer(common.commonLength);
     } else if (indexes) {
@@ -224,9 +237,5 @@ final class LongestCommonSubsequence {
       throw NO_STRING;
     }
     return Typed.string(entry);
-  }
-
-  private static @Nullable StringValue flat(ExecutionContext cx, @Nullable StringValue string) {
-    return string == null ? null : Allocations.flat(cx.memory(), string);
   }
 }

@@ -36,7 +36,7 @@ final class EncodingCosts {
     Largest largest = new Largest();
     switch (value) {
       case StringValue string -> {
-        boolean copied = string.chunks() != null || string.capacity() != string.length();
+        boolean copied = string.chunks() == null && string.capacity() != string.length();
         return (copied ? 2 : 1) * HeapCost.ofTable(string.length());
       }
       case ListValue list -> {

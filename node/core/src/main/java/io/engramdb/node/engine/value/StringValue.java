@@ -137,6 +137,12 @@ public final class StringValue extends Value implements Lendable {
     return content instanceof byte[] ? this : new StringValue(toArray(), lengthAndForm);
   }
 
+  public byte byteAt(int position) {
+    return content instanceof ChunkedBytes chunks
+        ? chunks.chunkAt(position)[position % CHUNK_BYTES]
+        : array()[position];
+  }
+
   /** The bytes from this position on that lie in one array; valid until the next change. */
   public ByteRange pieceAt(int position) {
     return content instanceof ChunkedBytes chunks
