@@ -27,6 +27,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
+import io.engramdb.node.command.MemoryCost;
 import io.engramdb.node.command.RegionRule.Members;
 import io.engramdb.node.command.RegionRule.Update;
 import io.engramdb.node.command.ReplyWriter;
@@ -477,6 +478,7 @@ final class FieldExpiryCommands implements CommandFamily {
       ByteRange value = hash.get(Typed.range(args, i));
       bytes += value == null ? 0 : value.length();
     }
-    cx.memory().require(bytes);
+    // The effect, the reply's headers and new expiries exist together with the values.
+    cx.memory().require(bytes + args.encodedBytes() + 2L * MemoryCost.WORD_BYTES * args.count());
   }
 }

@@ -82,6 +82,8 @@ final class MeteredShard {
   /** Applies the data records, if a test sets it before the first. */
   @Nullable ReplayExecutor replica;
 
+  long loggedBytes;
+
   private final List<Client> clients = new ArrayList<>();
   private int appended;
   private int committed;
@@ -113,6 +115,7 @@ final class MeteredShard {
         (epoch, _, kind, bytes, offset, length) -> {
           if (kind == EffectLog.Kind.DATA) {
             dataRecords++;
+            loggedBytes += length;
             logged.update(bytes, offset, length);
             if (replica != null) {
               replica.apply(epoch, Arrays.copyOfRange(bytes, offset, offset + length));
