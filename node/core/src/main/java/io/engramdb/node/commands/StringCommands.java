@@ -257,7 +257,9 @@ final class StringCommands implements CommandFamily {
     if (entry != null && entry.isShortString()) {
       reply.bulk(entry.stringArray(), entry.stringOffset(), entry.stringLength());
     } else if (entry != null && entry.isCold() && entry.type() == ValueType.STRING) {
-      replyWith((StringValue) entry.valueToRead(), reply);
+      if (!entry.readColdString(reply::bulk)) {
+        replyWith((StringValue) entry.valueToRead(), reply);
+      }
     } else {
       replyWith(Typed.string(entry), reply);
     }

@@ -47,6 +47,19 @@ public record ColdRecord(
     }
   }
 
+  /**
+   * Where the bytes of a string begin in an array that starts with this record.
+   *
+   * @throws ColdReadException if the array holds something else
+   */
+  public int stringOffset(byte[] record) {
+    try {
+      return ValueCodec.stringOffset(record, recordBytes);
+    } catch (RuntimeException malformed) {
+      throw new ColdReadException(this + " is malformed", malformed);
+    }
+  }
+
   /** As {@link #decode(byte[])}, for a string in {@link ColdSegments}. */
   Value decode(List<byte[]> segments) {
     long length = segments.stream().mapToLong(segment -> segment.length).sum();

@@ -34,6 +34,15 @@ final class ColdSegments {
     return record.type() == ValueType.STRING && record.recordBytes() > SEGMENT_BYTES;
   }
 
+  private static boolean isAnyDivided(List<ColdRecord> records) {
+    for (int i = 0; i < records.size(); i++) {
+      if (isDivided(records.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Describes the segments as the store knows them. */
   static List<ColdRecord> of(ColdRecord record) {
     if (!isDivided(record)) {
@@ -66,9 +75,17 @@ final class ColdSegments {
     return values;
   }
 
-  /** As {@link ColdStore#readAsync}. The sink receives each value with its index. */
+  /** See {@link ColdTier#readAsync}. */
   static void readAsync(
-      ColdStore store, List<ColdRecord> records, ObjIntConsumer<Value> sink, Runnable whenDone) {
+      ColdStore store,
+      List<ColdRecord> records,
+      ColdStore.Sink sink,
+      ObjIntConsumer<Value> joined,
+      Runnable whenDone) {
+    if (!isAnyDivided(records)) {
+      store.readAsync(records, sink, whenDone);
+      return;
+    }
     List<ColdRecord> segments = new ArrayList<>(records.size());
     List<ColdStore.Sink> sinks = new ArrayList<>(records.size());
     for (int i = 0; i < records.size(); i++) {
@@ -76,8 +93,8 @@ final class ColdSegments {
       ColdRecord record = records.get(i);
       ColdStore.Sink decoder =
           isDivided(record)
-              ? joining(record, segments.size(), value -> sink.accept(value, index))
-              : (_, array, length) -> sink.accept(record.decode(array, length), index);
+              ? joining(record, segments.size(), value -> joined.accept(value, index))
+              : (_, array, length) -> sink.accept(index, array, length);
       for (ColdRecord segment : of(record)) {
         segments.add(segment);
         sinks.add(decoder);

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.ChunkedBytes.PieceVisitor;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.HashValue;
@@ -228,6 +229,10 @@ final class ColdTable {
     return lastReadStaysCold && !entry.fieldsExpire()
         ? tier.readForCommand(recordOf(entry), false)
         : loadForCommand(entry);
+  }
+
+  boolean readString(Entry entry, PieceVisitor visitor) {
+    return lastReadStaysCold && tier.takePrefetchedString(recordOf(entry), visitor);
   }
 
   PinnedValue pin(Entry entry) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.ChunkedBytes.PieceVisitor;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdStore.Space;
 import io.engramdb.node.engine.dict.ByteHash;
@@ -22,6 +23,9 @@ public final class ColdTier {
 
     /** Hands over the value if it was prefetched. */
     @Nullable Value takePrefetched(ColdRecord record);
+
+    /** Passes a short string if it was prefetched; see {@link Entry#readColdString}. */
+    boolean takePrefetchedString(ColdRecord record, PieceVisitor visitor);
 
     /** Grants the running command the memory for reading a value, or throws. */
     void requireMemory(ColdRecord record, boolean becomesResident);
@@ -212,10 +216,20 @@ public final class ColdTier {
     }
   }
 
-  /** As {@link ColdStore#readAsync}. The sink receives each value with its index. */
-  public void readAsync(List<ColdRecord> records, ObjIntConsumer<Value> sink, Runnable whenDone) {
+  /**
+   * As {@link ColdStore#readAsync}. A string in several segments goes to {@code joined}, decoded.
+   */
+  public void readAsync(
+      List<ColdRecord> records,
+      ColdStore.Sink sink,
+      ObjIntConsumer<Value> joined,
+      Runnable whenDone) {
     asyncReads += records.size();
-    ColdSegments.readAsync(store, records, sink, whenDone);
+    ColdSegments.readAsync(store, records, sink, joined, whenDone);
+  }
+
+  boolean takePrefetchedString(ColdRecord record, PieceVisitor visitor) {
+    return host != null && host.takePrefetchedString(record, visitor);
   }
 
   Value read(ColdRecord record) {

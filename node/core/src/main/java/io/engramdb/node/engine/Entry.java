@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.ChunkedBytes.PieceVisitor;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.engine.records.Records;
 import io.engramdb.node.engine.value.ByteRange;
@@ -241,6 +242,14 @@ public final class Entry {
    */
   public Value valueToRead() {
     return isCold() ? table.cold().readOrLoad(this) : peekValue();
+  }
+
+  /**
+   * As {@link #valueToRead} for a cold value, without a copy. Returns false unless it is a short,
+   * prefetched string that stays cold. The visitor gets one piece, valid only during the call.
+   */
+  public boolean readColdString(PieceVisitor visitor) {
+    return table.cold().readString(this, visitor);
   }
 
   /** The value as stored, for reading many keys. A cold one stays cold, and no copy is retained. */

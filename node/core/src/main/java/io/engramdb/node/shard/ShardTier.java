@@ -1,5 +1,6 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.ChunkedBytes.PieceVisitor;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdRecord;
@@ -42,6 +43,11 @@ public final class ShardTier implements ColdTier.Host {
   @Override
   public @Nullable Value takePrefetched(ColdRecord record) {
     return prefetcher.take(record);
+  }
+
+  @Override
+  public boolean takePrefetchedString(ColdRecord record, PieceVisitor visitor) {
+    return prefetcher.takeString(record, visitor);
   }
 
   @Override

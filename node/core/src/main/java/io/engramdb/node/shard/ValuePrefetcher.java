@@ -1,12 +1,16 @@
 package io.engramdb.node.shard;
 
+import io.engramdb.node.base.ChunkedBytes.PieceVisitor;
+import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdRecord;
 import io.engramdb.node.engine.ColdStore;
 import io.engramdb.node.engine.ColdTier;
 import io.engramdb.node.engine.value.Value;
+import io.engramdb.node.engine.value.ValueType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +36,9 @@ final class ValuePrefetcher {
   /** The objects that track one read. */
   private static final int READ_OVERHEAD_BYTES = 256;
 
+  /** Free buffers may take this part of the limit, in addition to it. */
+  private static final int FREE_BUFFER_DIVISOR = 16;
+
   private static final class Read {
     private final ColdRecord record;
 
@@ -41,11 +48,25 @@ final class ValuePrefetcher {
     /** Written by the reading thread, and valid once {@link #done}; null after a failure. */
     private @Nullable Value value;
 
+    /** Replaces the value of a short string. The reading thread owns it until {@link #done}. */
+    private byte @Nullable [] buffer;
+
+    private boolean bufferFilled;
     private boolean done;
     private boolean aged;
 
     Read(ColdRecord record) {
       this.record = record;
+    }
+
+    /** Runs on the reading thread. */
+    void receive(byte[] array, int length) {
+      if (buffer != null && length == record.recordBytes()) {
+        System.arraycopy(array, 0, buffer, 0, length);
+        bufferFilled = true;
+      } else {
+        value = record.decode(array, length);
+      }
     }
   }
 
@@ -63,6 +84,7 @@ final class ValuePrefetcher {
   private final ColdTier tier;
   private final ShardScheduler scheduler;
   private final long limitBytes;
+  private final PrefetchBuffers buffers;
   private final Map<ColdStore.Key, Read> reads = new HashMap<>();
 
   /** Finished reads without a waiter, oldest first. */
@@ -71,7 +93,7 @@ final class ValuePrefetcher {
   /** Waiters whose values do not fit yet; at most one per client. */
   private final ArrayDeque<Waiter> queue = new ArrayDeque<>();
 
-  private List<Read> unsent = new ArrayList<>();
+  private final List<Read> unsent = new ArrayList<>();
   private long unsentBytes;
   private int readsInFlight;
   private long usedBytes;
@@ -81,7 +103,8 @@ final class ValuePrefetcher {
     this.tier = tier;
     this.scheduler = scheduler;
     limitBytes = budget.heapBytes() / 16;
-    budget.track(MemoryBudget.Use.TEMPORARY, () -> usedBytes);
+    buffers = new PrefetchBuffers(limitBytes / FREE_BUFFER_DIVISOR);
+    budget.track(MemoryBudget.Use.TEMPORARY, () -> usedBytes + buffers.keptBytes());
   }
 
   /** The bound on the {@link #cost} of all reads. A single value may exceed it. */
@@ -95,7 +118,7 @@ final class ValuePrefetcher {
 
   boolean isReady(ColdRecord record) {
     Read read = reads.get(record.key());
-    return read != null && read.done && read.value != null;
+    return read != null && read.done && (read.bufferFilled || read.value != null);
   }
 
   /** Removes and returns a value that is ready. */
@@ -104,9 +127,29 @@ final class ValuePrefetcher {
     if (read == null || !read.done) {
       return null;
     }
-    Value value = read.value;
+    try {
+      return read.buffer != null && read.bufferFilled
+          ? record.decode(read.buffer, record.recordBytes())
+          : read.value;
+    } finally {
+      discard(read);
+    }
+  }
+
+  /** Removes a short string that is ready, and passes its bytes. Returns false if there is none. */
+  boolean takeString(ColdRecord record, PieceVisitor visitor) {
+    Read read = reads.get(record.key());
+    if (read == null || !read.done || read.buffer == null || !read.bufferFilled) {
+      return false;
+    }
+    // Whatever the visitor causes, no other read gets the buffer meanwhile.
+    byte[] buffer = read.buffer;
+    read.buffer = null;
     discard(read);
-    return value;
+    int offset = record.stringOffset(buffer);
+    visitor.piece(buffer, offset, record.recordBytes() - offset);
+    buffers.release(buffer);
+    return true;
   }
 
   /** Starts reading values that will probably be needed, as far as they fit. */
@@ -142,6 +185,7 @@ final class ValuePrefetcher {
       discard(unclaimed.getFirst());
     }
     unclaimed.forEach(read -> read.aged = true);
+    buffers.dropIdle();
   }
 
   /** Admits each waiter as a whole, so that waiters cannot deadlock over the memory. */
@@ -177,6 +221,10 @@ final class ValuePrefetcher {
       return read;
     }
     read = new Read(record);
+    if (record.type() == ValueType.STRING
+        && record.recordBytes() <= PrefetchBuffers.MAX_RECORD_BYTES) {
+      read.buffer = buffers.take(record.recordBytes());
+    }
     reads.put(record.key(), read);
     usedBytes += cost(record);
     readsInFlight++;
@@ -191,20 +239,25 @@ final class ValuePrefetcher {
   }
 
   private void send() {
-    List<Read> batch = unsent;
-    if (!batch.isEmpty()) {
-      unsent = new ArrayList<>(BATCH_READS);
+    if (!unsent.isEmpty()) {
+      Read[] batch = unsent.toArray(new Read[unsent.size()]);
+      ColdRecord[] records = new ColdRecord[batch.length];
+      for (int i = 0; i < batch.length; i++) {
+        records[i] = batch[i].record;
+      }
+      unsent.clear();
       unsentBytes = 0;
       tier.readAsync(
-          batch.stream().map(read -> read.record).toList(),
-          (value, index) -> batch.get(index).value = value,
+          Arrays.asList(records),
+          (index, array, length) -> batch[index].receive(array, length),
+          (value, index) -> batch[index].value = value,
           () -> scheduler.execute(() -> completed(batch)));
     }
   }
 
-  private void completed(List<Read> batch) {
-    readsInFlight -= batch.size();
-    List<Waiter> ready = new ArrayList<>();
+  private void completed(Read[] batch) {
+    readsInFlight -= batch.length;
+    List<Waiter> ready = new ArrayList<>(batch.length);
     for (Read read : batch) {
       read.done = true;
       for (Waiter waiter : read.waiters) {
@@ -245,6 +298,11 @@ final class ValuePrefetcher {
   }
 
   private void discard(Read read) {
+    Invariant.check(read.done, "a read in flight is discarded");
+    if (read.buffer != null) {
+      buffers.release(read.buffer);
+      read.buffer = null;
+    }
     claim(read);
     reads.remove(read.record.key());
     usedBytes -= cost(read.record);

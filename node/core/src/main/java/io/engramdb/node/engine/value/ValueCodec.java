@@ -71,6 +71,18 @@ public final class ValueCodec {
     return read(typeOf(in.count()), in);
   }
 
+  /** Where the bytes begin in a string's record of that length. They end with the record. */
+  public static int stringOffset(byte[] record, int length) {
+    ValueInput in = new ValueInput(record, 0);
+    ValueType type = typeOf(in.count());
+    in.count(); // The form, which only OBJECT ENCODING shows.
+    int offset = length - in.count();
+    if (type != ValueType.STRING || offset != in.position()) {
+      throw new IllegalArgumentException("not the record of a string");
+    }
+    return offset;
+  }
+
   static Value read(ValueType type, ValueInput in) {
     return switch (type) {
       case STRING -> StringValue.readFrom(in);

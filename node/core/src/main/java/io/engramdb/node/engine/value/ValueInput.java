@@ -57,6 +57,11 @@ final class ValueInput {
     }
   }
 
+  /** Not for a stream. */
+  int position() {
+    return position;
+  }
+
   int count() {
     return Math.toIntExact(number());
   }
