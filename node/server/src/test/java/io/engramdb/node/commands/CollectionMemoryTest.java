@@ -64,7 +64,7 @@ class CollectionMemoryTest {
       long retained = Math.max(0, measured.grown()) + reply.length() + shard.loggedBytes;
       assertTrue(
           retained <= measured.requested() + SLACK_BYTES,
-          "%s retains %d bytes and requests %d"
+          "%s retains %s bytes and requests %s"
               .formatted(request.getFirst(), retained, measured.requested()));
     }
   }

@@ -74,7 +74,7 @@ class ColdStringTest {
       assertEquals(List.of(value(key, length)), client.replies());
     }
     // The test's store makes one copy.
-    assertTrue(leastBytes < 2 * length, leastBytes + " bytes");
+    assertTrue(leastBytes < 2L * length, leastBytes + " bytes");
   }
 
   @Test
