@@ -89,13 +89,7 @@ record PeerAssembly(
         new ClusterNews(
             log.cluster(), context.configuration().words("cluster-peers"), System::nanoTime);
 
-    MemoryLimits memory =
-        new MemoryLimits(context.budget(), List.of(log.messages(), log.cluster()));
-    context.tasks().add(memory::sample);
-    context.scope().followNumber("maxmemory", memory::report);
-    SmallestHeap heaps =
-        new SmallestHeap(context.budget(), memberMessages, members::otherKeepers, version(storage));
-    context.tasks().add(heaps::tick);
+    followMemory(context, storage, memberMessages);
 
     ReadBarriers barriers =
         new ReadBarriers(
@@ -112,6 +106,19 @@ record PeerAssembly(
         progress,
         barriers,
         news);
+  }
+
+  private static void followMemory(
+      ShardContext context, StorageAssembly storage, MessageRouter memberMessages) {
+    RatisTxLog log = storage.log();
+    MemoryLimits memory =
+        new MemoryLimits(context.budget(), List.of(log.messages(), log.cluster()));
+    context.tasks().add(memory::sample);
+    context.scope().followNumber("maxmemory", memory::report);
+    SmallestHeap heaps =
+        new SmallestHeap(
+            context.budget(), memberMessages, storage.members()::otherKeepers, version(storage));
+    context.tasks().add(heaps::tick);
   }
 
   private static void followIndexRebuilds(
