@@ -110,7 +110,8 @@ final class OpenTransactions {
         }
       }
     }
-    coordinatedBy(shards, records.receipts()).forEach(id -> list.addReceipts(Messages.nameOf(id)));
+    coordinatedBy(shards, records.commitProofs())
+        .forEach(id -> list.addReceipts(Messages.nameOf(id)));
     return list.build();
   }
 

@@ -9,8 +9,8 @@ import io.engramdb.node.transaction.common.Host;
 import io.engramdb.node.transaction.common.Messages;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Attempt;
+import io.engramdb.node.transaction.participant.CommitProofs;
 import io.engramdb.node.transaction.participant.Participant;
-import io.engramdb.node.transaction.participant.Receipts;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends this shard's transactions that wait for destroyed shards. The caller chooses their outcomes,
- * because that takes the {@link Receipts} of all other shards.
+ * because that takes the {@link CommitProofs} of all other shards.
  */
 final class Settlement implements TransactionOperations.Port {
   private static final Logger LOG = LoggerFactory.getLogger(Settlement.class);
@@ -34,19 +34,19 @@ final class Settlement implements TransactionOperations.Port {
   private final TransactionRecords records;
   private final TransactionLog log;
   private final Participant participant;
-  private final Receipts receipts;
+  private final CommitProofs commitProofs;
   private final OpenTransactions open;
 
   Settlement(
       Host host,
       TransactionLog log,
       Participant participant,
-      Receipts receipts,
+      CommitProofs commitProofs,
       OpenTransactions open) {
     this.host = host;
     this.log = log;
     this.participant = participant;
-    this.receipts = receipts;
+    this.commitProofs = commitProofs;
     this.open = open;
     records = host.records();
   }
@@ -78,7 +78,7 @@ final class Settlement implements TransactionOperations.Port {
   }
 
   private CompletableFuture<String> requireSilent(String shard) {
-    return receipts
+    return commitProofs
         .listDecisions(shard)
         .handle(
             (_, failure) -> {
@@ -105,9 +105,9 @@ final class Settlement implements TransactionOperations.Port {
     boolean changed = dropParticipants(destroyed) || !replies.isEmpty();
     List<AttemptId> forgotten =
         request.getForgetReceipts()
-            ? OpenTransactions.coordinatedBy(destroyed, records.receipts())
+            ? OpenTransactions.coordinatedBy(destroyed, records.commitProofs())
             : List.of();
-    receipts.forget(forgotten);
+    commitProofs.forget(forgotten);
     return Attempt.all(replies)
         .thenCompose(
             all -> {

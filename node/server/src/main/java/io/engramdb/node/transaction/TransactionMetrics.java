@@ -28,7 +28,8 @@ record TransactionMetrics(Host host, Coordinator coordinator, Drafts drafts, Ope
     sink.gauge("drafts", "Transactions that are executing here", drafts.table.drafts().size());
     sink.gauge("prepares", "Transactions that await their outcome", records.prepares().size());
     sink.gauge("decisions", "Commits that await a participant", records.decisions().size());
-    sink.gauge("receipts", "Commits that another participant may lack", records.receipts().size());
+    sink.gauge(
+        "receipts", "Commits that another participant may lack", records.commitProofs().size());
     sink.gauge("oldest_prepare_seconds", "Age of the oldest prepare", open.oldestPrepareMs() / 1e3);
   }
 

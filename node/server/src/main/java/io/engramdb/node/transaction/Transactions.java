@@ -29,7 +29,7 @@ import io.engramdb.node.transaction.coordinator.Decisions;
 import io.engramdb.node.transaction.participant.Bells;
 import io.engramdb.node.transaction.participant.Drafts;
 import io.engramdb.node.transaction.participant.Participant;
-import io.engramdb.node.transaction.participant.Receipts;
+import io.engramdb.node.transaction.participant.CommitProofs;
 import io.engramdb.node.transaction.records.JoinedSlots;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.script.Scripts;
@@ -61,7 +61,7 @@ public final class Transactions implements SpanningPort {
   private final Coordinator coordinator;
   private final Scripts scripts;
   private final Requests requests;
-  private final Receipts receipts;
+  private final CommitProofs commitProofs;
   private final OpenTransactions open;
 
   private boolean active;
@@ -91,7 +91,7 @@ public final class Transactions implements SpanningPort {
     scripts = new Scripts(host, scratch, log);
     Crossings crossings = new Crossings(host, scratch, scripts);
     requests = new Requests(host, calls, coordinator, crossings, this::activate);
-    receipts = new Receipts(host, log);
+    commitProofs = new CommitProofs(host, log);
     open = new OpenTransactions(host, coordinator.decisions);
 
     records.listen(this::recordsChanged);
@@ -113,7 +113,7 @@ public final class Transactions implements SpanningPort {
   }
 
   public TransactionOperations.Port operations() {
-    return new Settlement(host, log, participant, receipts, open);
+    return new Settlement(host, log, participant, commitProofs, open);
   }
 
   @Override
@@ -221,7 +221,7 @@ public final class Transactions implements SpanningPort {
   }
 
   private boolean hasRecords() {
-    return records.hasPrepares() || !records.decisions().isEmpty() || !records.receipts().isEmpty();
+    return records.hasPrepares() || !records.decisions().isEmpty() || !records.commitProofs().isEmpty();
   }
 
   private void activate() {
@@ -236,7 +236,7 @@ public final class Transactions implements SpanningPort {
   private void tick() {
     drafts.tick();
     participant.tick();
-    receipts.tick();
+    commitProofs.tick();
     bells.tick();
     coordinator.tick();
     scripts.tick();

@@ -91,9 +91,10 @@ public final class WaitingTransactions {
     SettleTransactionsRequest.Builder request =
         SettleTransactionsRequest.newBuilder().addAllShardIds(destroyed);
     parts.stream().filter(Part::commits).map(Part::id).forEach(request::addCommit);
-    // The receipts go last, so that an interrupted run chooses the same outcomes when repeated.
-    for (boolean forgetsReceipts : List.of(false, true)) {
-      SettleTransactionsRequest round = request.setForgetReceipts(forgetsReceipts).build();
+    // The commit proofs go last, so that an interrupted run chooses the same outcomes when
+    // repeated.
+    for (boolean forgetsProofs : List.of(false, true)) {
+      SettleTransactionsRequest round = request.setForgetReceipts(forgetsProofs).build();
       for (ObservedShard shard : shardsWithPrimary()) {
         access.call(shard.requirePrimary(), client -> client.settleTransactions(round));
       }

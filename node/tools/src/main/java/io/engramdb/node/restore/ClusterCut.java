@@ -103,10 +103,10 @@ public final class ClusterCut {
         : own.prepares().values().stream().filter(each -> isDecided(each.getId())).toList();
   }
 
-  /** A receipt proves a decision too, which matters only in a cut that is not consistent. */
+  /** A commit proof proves a decision too, which matters only in a cut that is not consistent. */
   boolean isDecided(AttemptId id) {
     TransactionRecords coordinator = records.get(StorageNames.uuidOf(id.getShard()));
     return (coordinator != null && coordinator.decisions().containsKey(id))
-        || records.values().stream().anyMatch(each -> each.receipts().contains(id));
+        || records.values().stream().anyMatch(each -> each.commitProofs().contains(id));
   }
 }

@@ -53,7 +53,7 @@ final class UnsettledTransactions {
       }
       open.addAll(each.records().prepares().keySet());
       open.addAll(each.records().decisions().keySet());
-      open.addAll(each.records().receipts());
+      open.addAll(each.records().commitProofs());
     }
     for (AttemptId id : open) {
       String doubt = set.cut.isDecided(id) ? doubtOfCommitted(id) : doubtOfUndecided(id);
@@ -102,7 +102,7 @@ final class UnsettledTransactions {
   private static boolean knows(@Nullable Member member, AttemptId id) {
     return member != null
         && (member.records().prepares().containsKey(id)
-            || member.records().receipts().contains(id));
+            || member.records().commitProofs().contains(id));
   }
 
   /** A shard without a trace of it has either finished it, or not yet heard of it. */
@@ -121,7 +121,7 @@ final class UnsettledTransactions {
     }
     if (decision == null
         && set.members.stream()
-            .filter(each -> each.records().receipts().contains(id))
+            .filter(each -> each.records().commitProofs().contains(id))
             .allMatch(each -> isAheadOf(each, id.getShard()))) {
       // The decision may come after the coordinator's snapshot, so the participants are unknown.
       set.members.stream()

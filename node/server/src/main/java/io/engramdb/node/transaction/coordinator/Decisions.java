@@ -326,7 +326,7 @@ public final class Decisions {
         Messages.reply(unknown ? Status.UNKNOWN : Status.LOST));
   }
 
-  /** Answers a participant that has receipts. A deposed primary might lack a decision. */
+  /** Answers a participant that has commit proofs. A deposed primary might lack a decision. */
   public CompletableFuture<Reply> list() {
     List<AttemptId> open = List.copyOf(records.decisions().keySet());
     return log.confirmed()

@@ -27,7 +27,8 @@ import java.util.TreeMap;
 
 /**
  * The replicated state of a shard's transactions: its prepares, the decisions that some participant
- * has yet to confirm, its {@link Receipts}, and how far its log depends on those of other shards.
+ * has yet to confirm, its {@link CommitProofs}, and how far its log depends on those of other
+ * shards.
  */
 public final class TransactionRecords implements LoggedState {
   public static final String NAME = "transactions";
@@ -40,7 +41,7 @@ public final class TransactionRecords implements LoggedState {
 
   private final Map<AttemptId, Prepare> prepares = new LinkedHashMap<>();
   private final Map<AttemptId, Decision> decisions = new LinkedHashMap<>();
-  private final Set<AttemptId> receipts = new LinkedHashSet<>();
+  private final Set<AttemptId> commitProofs = new LinkedHashSet<>();
   private final Map<String, Long> dependencies = new TreeMap<>();
   private final Map<String, Long> moves = new TreeMap<>();
   private final Set<DatabaseKey> keys = new HashSet<>();
@@ -68,8 +69,8 @@ public final class TransactionRecords implements LoggedState {
     return Collections.unmodifiableMap(decisions);
   }
 
-  public Set<AttemptId> receipts() {
-    return Collections.unmodifiableSet(receipts);
+  public Set<AttemptId> commitProofs() {
+    return Collections.unmodifiableSet(commitProofs);
   }
 
   /** For each other shard, the highest index of its log on which this shard's data depend. */
@@ -104,10 +105,10 @@ public final class TransactionRecords implements LoggedState {
   /**
    * The number of prepares and decisions.
    *
-   * @param withReceipts for a shard that may be removed, since its receipts would go with it
+   * @param withProofs for a shard that may be removed, since its commit proofs would go with it
    */
-  public int openCount(boolean withReceipts) {
-    return prepares.size() + decisions.size() + (withReceipts ? receipts.size() : 0);
+  public int openCount(boolean withProofs) {
+    return prepares.size() + decisions.size() + (withProofs ? commitProofs.size() : 0);
   }
 
   public static Dependency dependency(String shard, long index) {
@@ -171,10 +172,10 @@ public final class TransactionRecords implements LoggedState {
       decisions.put(change.getDecision().getId(), change.getDecision());
     }
     if (change.hasReceipt()) {
-      receipts.add(change.getReceipt());
+      commitProofs.add(change.getReceipt());
     }
     change.getForgottenList().forEach(decisions::remove);
-    change.getForgottenList().forEach(receipts::remove);
+    change.getForgottenList().forEach(commitProofs::remove);
     for (Dependency each : change.getDependenciesList()) {
       dependencies.merge(each.getShard(), each.getIndex(), Math::max);
     }
@@ -225,7 +226,7 @@ public final class TransactionRecords implements LoggedState {
     List<Change.Builder> rows = new ArrayList<>();
     prepares.values().forEach(each -> rows.add(Change.newBuilder().setPrepare(each)));
     decisions.values().forEach(each -> rows.add(Change.newBuilder().setDecision(each)));
-    receipts.forEach(each -> rows.add(Change.newBuilder().setReceipt(each)));
+    commitProofs.forEach(each -> rows.add(Change.newBuilder().setReceipt(each)));
     dependencies.forEach(
         (shard, index) -> rows.add(Change.newBuilder().addDependencies(dependency(shard, index))));
     moves.forEach(
@@ -240,7 +241,7 @@ public final class TransactionRecords implements LoggedState {
   public void loadRows(List<byte[]> rows) {
     prepares.clear();
     decisions.clear();
-    receipts.clear();
+    commitProofs.clear();
     dependencies.clear();
     moves.clear();
     joinsSlots = false;
@@ -254,6 +255,6 @@ public final class TransactionRecords implements LoggedState {
 
   @Override
   public long heapBytes() {
-    return heapBytes + (long) ROW_BYTES * (decisions.size() + receipts.size());
+    return heapBytes + (long) ROW_BYTES * (decisions.size() + commitProofs.size());
   }
 }

@@ -15,11 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A participant keeps a receipt for a transaction that it has applied, while another participant
- * may still hold its prepare. If the coordinator's shard is destroyed meanwhile, the receipt is the
- * only proof of the commit. This class drops the receipts whose decision is gone.
+ * A participant keeps a commit proof for a transaction that it has applied, while another
+ * participant may still hold its prepare. If the coordinator's shard is destroyed meanwhile, the
+ * commit proof is the only proof of the commit. This class drops the commit proofs whose decision
+ * is gone.
  */
-public final class Receipts {
+public final class CommitProofs {
   private static final long INTERVAL_MS = 1_000;
   private static final long CALL_TIMEOUT_MS = 1_000;
   private static final Request LIST =
@@ -30,7 +31,7 @@ public final class Receipts {
   private final TransactionRecords records;
   private long askedMs;
 
-  public Receipts(Host host, TransactionLog log) {
+  public CommitProofs(Host host, TransactionLog log) {
     this.host = host;
     this.log = log;
     records = host.records();
@@ -38,21 +39,21 @@ public final class Receipts {
   }
 
   public void tick() {
-    if (records.receipts().isEmpty()
+    if (records.commitProofs().isEmpty()
         || !host.isLeading()
         || host.clockMs() - askedMs < INTERVAL_MS) {
       return;
     }
     askedMs = host.clockMs();
-    records.receipts().stream()
+    records.commitProofs().stream()
         .collect(Collectors.groupingBy(AttemptId::getShard))
         .forEach(this::ask);
   }
 
-  /** The receipts are older than the question, so their decisions have committed before it. */
-  private void ask(String coordinator, List<AttemptId> receipts) {
+  /** The commit proofs are older than the question, so their decisions have committed before it. */
+  private void ask(String coordinator, List<AttemptId> commitProofs) {
     if (host.shards().isRemoved(coordinator)) {
-      forget(receipts);
+      forget(commitProofs);
       return;
     }
     // After a failure, the next tick asks again.
@@ -61,7 +62,7 @@ public final class Receipts {
         reply -> {
           if (reply.getStatus() == Reply.Status.OK) {
             Set<AttemptId> open = new HashSet<>(reply.getDecisionsList());
-            forget(receipts.stream().filter(id -> !open.contains(id)).toList());
+            forget(commitProofs.stream().filter(id -> !open.contains(id)).toList());
           }
         },
         _ -> {});
@@ -72,9 +73,9 @@ public final class Receipts {
     return host.shards().call(shard, LIST, CALL_TIMEOUT_MS);
   }
 
-  public void forget(List<AttemptId> receipts) {
-    if (!receipts.isEmpty() && host.isLeading()) {
-      log.write(Change.newBuilder().addAllForgotten(receipts));
+  public void forget(List<AttemptId> commitProofs) {
+    if (!commitProofs.isEmpty() && host.isLeading()) {
+      log.write(Change.newBuilder().addAllForgotten(commitProofs));
     }
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class StoredReceiptsTest {
+class StoredCommitProofsTest {
   private static final HexFormat HEX = HexFormat.of();
 
   /** As feature version 3 stores the shared prepare s-1-3 and the receipt s-1-2. */
@@ -24,7 +24,7 @@ class StoredReceiptsTest {
     records.loadRows(ROWS.stream().map(HEX::parseHex).toList());
     assertEquals(
         List.of(true), records.prepares().values().stream().map(Prepare::getShared).toList());
-    assertEquals(List.of("s-1-2"), records.receipts().stream().map(Messages::nameOf).toList());
+    assertEquals(List.of("s-1-2"), records.commitProofs().stream().map(Messages::nameOf).toList());
     assertEquals(ROWS, records.saveRows().stream().map(HEX::formatHex).toList());
   }
 }
