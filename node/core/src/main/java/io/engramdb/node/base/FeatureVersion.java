@@ -138,6 +138,11 @@ public enum FeatureVersion {
     return isAtLeast(EXTENDED_TRANSACTIONS);
   }
 
+  /** Whether records may hold the receipts of endpoint links, and endpoints know their frames. */
+  public boolean supportsReceipts() {
+    return isAtLeast(EXTENDED_TRANSACTIONS);
+  }
+
   /** Whether every member holds as much data as the raised {@link HeapLimits} allow. */
   public boolean supportsRaisedLimits() {
     return isAtLeast(EXTENDED_TRANSACTIONS);

@@ -77,6 +77,9 @@ public final class ClientState {
   /** The client is connected to an endpoint, and sees a standalone server. */
   public boolean viaEndpoint;
 
+  /** Null unless its endpoint relies on receipts. It does not change during a request. */
+  public @Nullable ReceiptWriter receipts;
+
   /** Its session on another shard delivers published messages. */
   public boolean ignoresPublished;
 

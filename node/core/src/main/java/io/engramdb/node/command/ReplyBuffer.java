@@ -7,6 +7,7 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.ReplyPages.Page;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -257,6 +258,27 @@ public final class ReplyBuffer {
       System.arraycopy(into, at + oldLength, into, at + length, used - at - oldLength);
     }
     System.arraycopy(bytes, 0, into, at, length);
+  }
+
+  /** Returns a copy of the bytes at a position. */
+  public byte[] copy(int position, int length) {
+    Objects.checkFromIndexSize(position, length, sizeBytes());
+    byte[] copy = new byte[length];
+    int inPages = Math.clamp((long) pagedBytes - position, 0, length);
+    System.arraycopy(
+        array, start + Math.max(0, position - pagedBytes), copy, inPages, length - inPages);
+    int pageEnd = pagedBytes;
+    for (Iterator<Page> newest = pages.descendingIterator(); pageEnd > position; ) {
+      Page page = newest.next();
+      int pageStart = pageEnd - page.length();
+      int from = Math.max(position, pageStart);
+      int to = Math.min(position + length, pageEnd);
+      if (from < to) {
+        System.arraycopy(page.bytes(), from - pageStart, copy, from - position, to - from);
+      }
+      pageEnd = pageStart;
+    }
+    return copy;
   }
 
   /** Takes back what was written after this position. */

@@ -51,6 +51,9 @@ public interface SpanningPort {
   /** Whether full memory or a full disk on this shard is no reason to refuse the request now. */
   boolean leavesMemoryCheckToOthers(CommandSpec spec, Args args, ClientState client);
 
+  /** Whether this primary knows that all participants have applied a decided attempt. */
+  boolean isApplied(long epoch, long attempt);
+
   /** Starts an admitted command, or the client's transaction if the command is EXEC. */
   SpanningReply begin(CommandSpec spec, Args args, ClientState client);
 }

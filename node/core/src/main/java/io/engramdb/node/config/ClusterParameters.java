@@ -20,6 +20,7 @@ public final class ClusterParameters {
           "async-users",
           "atomic-multi-key",
           "atomic-multi-key-strict",
+          "endpoint-receipts",
           "busy-reply-threshold",
           "client-allow-list",
           "hash-max-listpack-entries",

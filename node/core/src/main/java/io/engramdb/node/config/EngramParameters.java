@@ -30,6 +30,7 @@ final class EngramParameters {
     // Not cluster-wide, so that no restored copy sends its clients to the original.
     t.row("endpoint-address", new HostPortType(), "").atStart();
     t.integer("endpoint-timeout-ms", 10_000, 100, 3_600_000).tunable();
+    t.bool("endpoint-receipts", true).since(FeatureVersion.EXTENDED_TRANSACTIONS).tunable();
     t.bool("atomic-multi-key", false).since(FeatureVersion.CLOCK_STEPS).tunable();
     t.bool("atomic-multi-key-strict", false).since(FeatureVersion.EXTENDED_TRANSACTIONS).tunable();
     t.oneOf("server-identity", "redis-7.2", "redis-7.2", "redis-8.8", "valkey-9.1")

@@ -404,6 +404,21 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     }
   }
 
+  /** The position of the first output byte that has not left. */
+  public long outputStart() {
+    return replies.endPosition() - replies.sizeBytes();
+  }
+
+  /** The position of the next output byte. */
+  public long outputEnd() {
+    return replies.endPosition();
+  }
+
+  /** Copies output that has not left. */
+  public byte[] copyOutput(long position, int bytes) {
+    return replies.buffer().copy((int) (position - outputStart()), bytes);
+  }
+
   /** Holds all further output until the replies that may have left early are committed. */
   public void awaitEarlyReplies() {
     earlyReplies.fence(replies.endPosition());

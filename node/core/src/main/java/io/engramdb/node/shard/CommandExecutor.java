@@ -18,6 +18,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.ReceiptWriter;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.command.SpanningPort;
@@ -659,10 +660,10 @@ public final class CommandExecutor implements TransactionPort {
     }
     boolean logged = pipeline.recorder().endRun(effectsBefore, !spec.onlyReads());
     if (logged) {
-      // The reply waits for its own record, which commits after every record it may have read from.
-      outcome.neededSequence = pipeline.openSequence();
-      client.lastWriteSequence = pipeline.openSequence();
-      client.lastWriteEpoch = pipeline.epoch();
+      dependOnOwnRecord(client);
+      if (client.receipts != null && !repeats && !client.request.spansShards) {
+        logReceipt(client.receipts, reply.mark() - mark);
+      }
     } else if (abortReason == null) {
       dependOnWhatWasSeen();
     }
@@ -671,6 +672,22 @@ public final class CommandExecutor implements TransactionPort {
       pipeline.endRun();
     }
     return repeats ? memory.refusal() : null;
+  }
+
+  private void dependOnOwnRecord(ClientState client) {
+    // The reply waits for its own record, which commits after every record it may have read from.
+    outcome.neededSequence = pipeline.openSequence();
+    client.lastWriteSequence = pipeline.openSequence();
+    client.lastWriteEpoch = pipeline.epoch();
+  }
+
+  /** A request that starts to wait has only effects that it may repeat, such as an expiry. */
+  private void logReceipt(ReceiptWriter receipts, int replyBytes) {
+    if (outcome.deferred == null && !outcome.isUnfinished()) {
+      receipts.ran(replyBytes);
+    } else if (outcome.deferred != null && batch.hasChanged()) {
+      receipts.ranPartly();
+    }
   }
 
   /** What a recorder has recorded cannot be undone. */

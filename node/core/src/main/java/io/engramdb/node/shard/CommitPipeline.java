@@ -188,6 +188,12 @@ public final class CommitPipeline {
     }
   }
 
+  /** Adds a receipt to the batch whose effects were recorded last, before its {@link #endRun}. */
+  public void logReceipt(byte[] receipt) {
+    Invariant.check(!open.isEmpty(), "a receipt apart from its effects");
+    open.label(0, EffectCodec.RECEIPT, receipt);
+  }
+
   /** Makes the log time of every further record later than this one. */
   void advanceClockPast(long logTime) {
     int era = LogTime.era(logTime);

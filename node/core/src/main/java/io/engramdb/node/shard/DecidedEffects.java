@@ -51,6 +51,17 @@ public final class DecidedEffects extends HandlerContext {
       IntToLongFunction noLoopClients,
       IntPredicate touches,
       Provenance provenance) {
+    return apply(change, effects, noLoopClients, touches, provenance, () -> {});
+  }
+
+  /** As above, with a task that adds receipts to the record. */
+  public boolean apply(
+      @Nullable StateChange change,
+      List<Effect> effects,
+      IntToLongFunction noLoopClients,
+      IntPredicate touches,
+      Provenance provenance,
+      Runnable logReceipts) {
     shard.beginTurn();
     RecordBuffer record = pipeline.recorder();
     batch.begin();
@@ -79,6 +90,7 @@ public final class DecidedEffects extends HandlerContext {
     }
     pipeline.label(record.effectCount() - effectsBefore, provenance);
     record.endRun(effectsBefore, true);
+    logReceipts.run();
     pipeline.endRun();
     return true;
   }

@@ -27,6 +27,8 @@ import java.util.zip.CRC32C;
  * label:    varint 0, varint 0, varint n, varint cause, varint length and the origin in UTF-8:
  *           the {@link Provenance} of the n effects before it. It precedes their bracket and
  *           does not count as an effect. An effect without a label is a client's
+ * receipt:  a label with n = 0 and the cause {@value #RECEIPT}, from feature version 4. Its origin
+ *           is the reply to an endpoint's request, which only {@link ReceiptScanner} returns
  * varint:   seven bits a byte, lowest first, bit 7 set if more follow
  * </pre>
  *
@@ -38,6 +40,7 @@ public final class EffectCodec {
   static final int FORMAT_VERSION = 2;
   static final int LABELED_VERSION = 3;
   private static final int OLDEST_VERSION = 1;
+  static final int RECEIPT = 127;
   static final int HEADER_BYTES = 18;
   static final int FIRST_PART = 1;
   static final int LAST_PART = 2;

@@ -55,8 +55,16 @@ final class EffectScanner {
     at = offset;
   }
 
-  /** Advances to the next item. */
+  /** Advances to the next item, past any receipts. */
   Item next() {
+    Item item = parse();
+    while (item == Item.LABEL && cause == EffectCodec.RECEIPT) {
+      item = parse();
+    }
+    return item;
+  }
+
+  private Item parse() {
     if (at == body.length) {
       args.reset(body);
       return Item.END;

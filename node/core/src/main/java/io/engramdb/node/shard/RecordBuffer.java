@@ -240,14 +240,18 @@ final class RecordBuffer implements EffectRecorder {
 
   /** Labels the newest effects, before {@link #endRun} brackets them. */
   void label(int effects, Provenance provenance) {
+    label(effects, provenance.cause().code(), provenance.origin().getBytes(StandardCharsets.UTF_8));
+  }
+
+  void label(int effects, int cause, byte[] origin) {
     Invariant.check(wordsMissing == 0, "an effect lacks %d words", wordsMissing);
     reserve(16);
     end = EffectCodec.writeVarint(0, array, end);
     end = EffectCodec.writeVarint(0, array, end);
     end = EffectCodec.writeVarint(effects, array, end);
-    end = EffectCodec.writeVarint(provenance.cause().code(), array, end);
+    end = EffectCodec.writeVarint(cause, array, end);
     wordsMissing = 1;
-    argument(provenance.origin().getBytes(StandardCharsets.UTF_8));
+    argument(origin);
     labeled = true;
   }
 

@@ -6,6 +6,13 @@ import org.jspecify.annotations.NullMarked;
 /** Carries requests to a session and its output back. Event loop only. */
 @NullMarked
 public interface Link {
+  /** Opens links to other nodes. */
+  @FunctionalInterface
+  interface Dialer {
+    /** Starts to connect. The link takes requests at once. */
+    Link open(String host, int port, Listener listener);
+  }
+
   /** Receives the output of a link. */
   interface Listener {
     /** The array may be reused after the call. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens {@link Link}s to other nodes without blocking the event loop. Event loop only. */
 @NullMarked
 @SuppressWarnings("FutureReturnValueIgnored") // The listener of a link receives its failure.
-public final class LinkDialer {
+public final class LinkDialer implements Link.Dialer {
   /** Provides the context for a new connection, or null if nodes do not use TLS. */
   @FunctionalInterface
   public interface Tls {
@@ -54,7 +54,7 @@ public final class LinkDialer {
     this.tls = tls;
   }
 
-  /** Starts to connect. The link takes requests at once. */
+  @Override
   public Link open(String host, int port, Link.Listener listener) {
     SocketLink link = new SocketLink(server, pages, scratch, listener);
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.net.Link;
 import java.util.ArrayDeque;
@@ -47,6 +48,15 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   /** Whether the shard has another primary now. */
   boolean replaced;
 
+  /** Null unless every unanswered write that has run has a receipt. */
+  @Nullable Promise promise;
+
+  /** Set while this link carries the question about a lost one. */
+  @Nullable Recovery recovery;
+
+  /** Whether the client has the settings of a request whose reply has not arrived. */
+  boolean settingsPrecedeReply;
+
   @Nullable End end;
   String reason = "the node is not the primary";
   long lastActiveMs;
@@ -65,6 +75,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   private final FrameReader reader = new FrameReader(this);
   private final TransactionCursor transaction;
   private @Nullable Request answering;
+  private boolean promiseEnds;
   private int totalBytes;
   private int receivedBytes;
 
@@ -110,6 +121,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
       operation.retain();
       link.send(request.args());
     } else if (!operation.repeatable
+        && promise == null
         && operation.plan == null
         && !ScriptTexts.concerns(operation.spec)
         && link.hasExecuted()) {
@@ -164,6 +176,21 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     }
   }
 
+  /** Not while the frame arrives, because a local session is then in the middle of its output. */
+  void acknowledgePromiseEnd() {
+    if (promiseEnds && !halfClosed && end == null) {
+      promiseEnds = false;
+      link.send(Control.PROMISE_ENDED.with());
+    }
+  }
+
+  private void countReply() {
+    settingsPrecedeReply = false;
+    if (promise != null) {
+      promise.number++;
+    }
+  }
+
   void halfClose() {
     if (!halfClosed) {
       halfClosed = true;
@@ -209,6 +236,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
       } else {
         order.pass(bytes, at + Frame.HEADER_BYTES, replyBytes);
         reads.removeFirst();
+        countReply();
         at += Frame.HEADER_BYTES + replyBytes;
       }
     }
@@ -269,6 +297,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     if (request == null) {
       order.complete(operation);
     } else {
+      countReply();
       dispatcher.replied(pending.removeFirst(), route);
     }
   }
@@ -277,7 +306,10 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   public void signal(Frame type, byte[] payload) {
     switch (type) {
       case ATTACHED -> owner.attached(this, payload);
-      case SETTINGS -> owner.settingsChanged(this, payload);
+      case SETTINGS -> {
+        settingsPrecedeReply = true;
+        owner.settingsChanged(this, payload);
+      }
       case SUBSCRIPTION -> owner.subscriptionChanged(this, payload);
       case BLOCKED -> blocked(pending.getFirst(), Words.unpack(payload));
       case UNTRUSTED -> untrusted = true;
@@ -287,6 +319,19 @@ final class Backend implements Link.Listener, FrameReader.Handler {
       case NOT_PRIMARY -> end(End.NOT_PRIMARY);
       case OUT_OF_MEMORY -> end(End.OUT_OF_MEMORY);
       case KILLED -> end(End.KILLED);
+      case PROMISE -> promise = Promise.decode(payload);
+      case PROMISE_ENDS -> {
+        promise = null;
+        promiseEnds = true;
+      }
+      case MARK -> {
+        if (promise != null) {
+          promise.mark = Numbers.parseLong(payload, 0, payload.length);
+        }
+      }
+      case RECEIPT -> requireNonNull(recovery).add(Receipt.decode(payload));
+      case RECEIPTS_COMPLETE -> requireNonNull(recovery).end(Recovery.State.ANSWERED);
+      case RECEIPTS_UNKNOWN -> requireNonNull(recovery).end(Recovery.State.UNKNOWN);
       case HEARTBEAT, REPLY, PUSH -> {}
     }
   }
@@ -294,6 +339,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   private static void blocked(Request request, Args words) {
     request.operation.deadlineMs = words.longAt(0);
     request.operation.waitingSinceMs = 0;
+    request.losses = 0;
     if (words.count() > 1) {
       List<byte[]> resolved = Words.list(words, 1);
       resolved.addFirst(request.args().copy(0));

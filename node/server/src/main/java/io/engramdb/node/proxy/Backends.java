@@ -118,11 +118,21 @@ final class Backends {
     assignMessages(backend);
     if (interrupted.remove(backend.route.shard())) {
       flushCache(backend);
-      TrackingState tracking = mirror.state.tracking;
-      if (tracking != null && tracking.redirect != 0) {
-        backend.link.send(Control.INVALIDATE.with());
-      }
+      flushRedirectedCache(backend);
     }
+  }
+
+  private void flushRedirectedCache(Backend backend) {
+    TrackingState tracking = mirror.state.tracking;
+    if (tracking != null && tracking.redirect != 0) {
+      backend.link.send(Control.INVALIDATE.with());
+    }
+  }
+
+  /** No session tracks the keys in recovered replies, so the client must not cache them. */
+  void recovered(Backend asked) {
+    pushCacheFlush(asked);
+    flushRedirectedCache(asked);
   }
 
   void settingsChanged(Backend source, byte[] settings) {
@@ -132,7 +142,11 @@ final class Backends {
 
   /** Passes on a login that no primary has seen. With optional TLS, sessions may exist already. */
   void shareLogin() {
-    byte[] settings = ClientSettings.encode(mirror.state);
+    share(ClientSettings.encode(mirror.state));
+  }
+
+  /** Installs settings that none of the present sessions has. */
+  void share(byte[] settings) {
     mirror.update(settings);
     for (Backend backend : all) {
       if (backend.attached) {
@@ -224,8 +238,14 @@ final class Backends {
 
   /** Nothing tracks the client's keys between the loss of a session and its restoration. */
   private void flushCache(Backend backend) {
+    if (!backend.route.slots().isEmpty()) {
+      pushCacheFlush(backend);
+    }
+  }
+
+  private void pushCacheFlush(Backend backend) {
     byte[] message = mirror.cacheFlush();
-    if (message != null && !backend.route.slots().isEmpty()) {
+    if (message != null) {
       Operation push = dispatcher.order.addPush(backend.lastOutput);
       dispatcher.order.write(push, message);
       dispatcher.order.complete(push);

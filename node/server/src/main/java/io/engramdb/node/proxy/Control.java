@@ -38,7 +38,11 @@ enum Control {
   /** The transaction spans slots. Before EXEC, a database and a key follow for each watch. */
   SPANS,
   /** Makes WAIT cover the writes of the client's transactions across shards. */
-  WRITTEN;
+  WRITTEN,
+  /** Asks for the receipts of the client's previous link to this shard, by its {@link Promise}. */
+  RECEIPTS,
+  /** Acknowledges {@link Frame#PROMISE_ENDS}. */
+  PROMISE_ENDED;
 
   /** Index of the first argument. */
   static final int FIRST = 2;

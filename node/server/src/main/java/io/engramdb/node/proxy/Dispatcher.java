@@ -9,6 +9,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.session.Connection;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,9 @@ final class Dispatcher {
   /** Shards for which a request has timed out. The rest of its pipeline does not wait again. */
   private final Set<String> timedOut = new HashSet<>(0);
 
+  /** The lost links whose receipts are awaited. The client sends no request meanwhile. */
+  private final List<Recovery> recoveries = new ArrayList<>(0);
+
   private Routes routes;
   private int inFlight;
   private int orderedInFlight;
@@ -71,6 +75,18 @@ final class Dispatcher {
 
   boolean hasCrossedShards() {
     return mirror.crossedShards && endpoint.spans.isAvailable();
+  }
+
+  boolean isRecovering() {
+    return !recoveries.isEmpty();
+  }
+
+  long heapBytes() {
+    long bytes = localReads.heapBytes();
+    for (int i = 0; i < recoveries.size(); i++) {
+      bytes += recoveries.get(i).heapBytes();
+    }
+    return bytes;
   }
 
   boolean hasUnsent() {
@@ -156,6 +172,7 @@ final class Dispatcher {
     for (int i = backends.all.size() - 1; i >= 0 && !client.isClosed(); i--) {
       Backend backend = backends.all.get(i);
       backend.confirmIfLeaving();
+      backend.acknowledgePromiseEnd();
       if (backend.end == null && backend.isRetired()) {
         backend.end(Backend.End.NOT_PRIMARY);
       }
@@ -166,6 +183,7 @@ final class Dispatcher {
         backend.resume(1 + order.requestBytes() / RETRY_BYTES_PER_MS);
       }
     }
+    advanceRecoveries();
     if (!hasUnsent) {
       return;
     }
@@ -188,6 +206,9 @@ final class Dispatcher {
   private boolean send(Operation operation) {
     if (operation.isComplete()) {
       return true;
+    }
+    if (isRecovering()) {
+      return false;
     }
     if (!routes.equals(endpoint.routes())) {
       if (inFlight > 0) {
@@ -280,7 +301,7 @@ final class Dispatcher {
                 .anyMatch(request -> !request.isRepeatable() && !request.operation.isComplete());
     boolean abandoned = backend.halfClosed && !backend.pending.isEmpty();
     if (killed
-        || unknownOutcome
+        || (unknownOutcome && !Recovery.isPossible(backend))
         || backend.repliedEarly
         || abandoned
         || mirror.replicates
@@ -294,11 +315,70 @@ final class Dispatcher {
         order.complete(partial);
       }
     }
+    if (unknownOutcome) {
+      recoveries.add(new Recovery(backend, endpoint.nowMs() + endpoint.timeoutMs()));
+    }
     List<Request> requests = takeBack(backend);
     backends.remove(backend);
     if (backend.end == Backend.End.OUT_OF_MEMORY && !requests.isEmpty()) {
       fail(requests.getFirst(), CommandError.OOM);
     }
+  }
+
+  private void advanceRecoveries() {
+    for (int i = recoveries.size() - 1; i >= 0 && !client.isClosed(); i--) {
+      switch (recoveries.get(i).advance(this)) {
+        case ASKING -> {}
+        case ANSWERED -> settle(recoveries.remove(i));
+        case UNKNOWN -> client.abort();
+      }
+    }
+  }
+
+  /** Answers the requests of a lost link that have run, and takes the others back. */
+  private void settle(Recovery recovery) {
+    RecoveredReplies replies = new RecoveredReplies(recovery.requests, recovery.receipts);
+    if (!replies.areKnown()) {
+      client.abort();
+      return;
+    }
+    for (Receipt receipt : recovery.receipts.values()) {
+      // At most one has settings, because such a request is a barrier.
+      if (receipt.settings().length > 0) {
+        backends.share(receipt.settings());
+      }
+    }
+    for (Request request : recovery.requests) {
+      byte[] reply = replies.of(request);
+      if (reply != null) {
+        recovery.asked().follow(request.operation);
+        receive(request, reply, recovery.route());
+      } else if (request.operation.blocking && recovery.lost.halfClosed) {
+        // The client has closed meanwhile, and must not be handed a job.
+        client.abort();
+        return;
+      } else if (!request.operation.isComplete()) {
+        landed(request);
+        request.operation.waitingSinceMs = 0;
+        hasUnsent = true;
+      }
+    }
+    if (!recovery.receipts.isEmpty()) {
+      backends.recovered(recovery.asked());
+    }
+  }
+
+  private void receive(Request request, byte[] reply, Route route) {
+    Operation operation = request.operation;
+    request.failed = EncodedReply.isError(reply);
+    request.reply = null;
+    if (!operation.merges()) {
+      order.write(operation, reply);
+    } else if (!operation.isOverflowed()) {
+      request.reply = CollectedReply.of(reply);
+      order.collected(operation, reply.length);
+    }
+    replied(request, route);
   }
 
   private List<Request> takeBack(Backend backend) {

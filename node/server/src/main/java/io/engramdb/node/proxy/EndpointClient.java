@@ -259,7 +259,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     memory.update(
         order.requestBytes(),
         order.bufferedBytes(),
-        mirror.heapBytes() + planner.heapBytes() + dispatcher.localReads.heapBytes());
+        mirror.heapBytes() + planner.heapBytes() + dispatcher.heapBytes());
   }
 
   private void answer(Operation operation, byte[] reply) {
@@ -389,7 +389,11 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     } else if (held && accepts() && !waitsToStart()) {
       held = false;
       connection.resume();
-    } else if (!connected || dispatcher.hasUnsent() || holdsRequest() || waitsToCollect) {
+    } else if (!connected
+        || dispatcher.hasUnsent()
+        || dispatcher.isRecovering()
+        || holdsRequest()
+        || waitsToCollect) {
       endpoint.retrySoon(this);
     }
     if (!held && !advanceAgain && !dispatcher.hasUnsent()) {
@@ -417,7 +421,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
             && head.parts.stream().noneMatch(Request::isUnsent);
     for (Backend backend : dispatcher.backends.all) {
       boolean waits = waitsToCollect || (crowded && !backend.serves(requireNonNull(head)));
-      backend.paused = backend.attached && (slowReader || waits);
+      backend.paused = backend.attached && (slowReader || (waits && backend.recovery == null));
       backend.link.pause(backend.paused);
       backend.link.flush();
     }

@@ -9,7 +9,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ReplyPages;
 import io.engramdb.node.command.Routing.Policy;
-import io.engramdb.node.net.LinkDialer;
+import io.engramdb.node.net.Link;
 import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.User;
@@ -72,7 +72,7 @@ public final class EndpointService implements SessionFactory {
    */
   public EndpointService(
       RelayHost host,
-      LinkDialer dialer,
+      Link.Dialer dialer,
       Consumer<byte[]> broadcast,
       Predicate<Args> configuresAllShards,
       boolean clusterMode,

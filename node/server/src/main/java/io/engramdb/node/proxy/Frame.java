@@ -32,6 +32,18 @@ enum Frame {
   COMMITTED('D'),
   /** The server has disconnected the client on purpose. */
   KILLED('K'),
+  /** A {@link Promise} for all requests that are unanswered or follow. */
+  PROMISE('W'),
+  /** Receipts stop after {@link Control#PROMISE_ENDED}. */
+  PROMISE_ENDS('X'),
+  /** A new {@link Promise#mark}. */
+  MARK('I'),
+  /** A {@link Receipt} of the lost link that {@link Control#RECEIPTS} has named. */
+  RECEIPT('T'),
+  /** The lost link has no further receipt, and never will. */
+  RECEIPTS_COMPLETE('Y'),
+  /** The receipts of the lost link cannot be found any more. */
+  RECEIPTS_UNKNOWN('Z'),
   HEARTBEAT('H');
 
   static final int HEADER_BYTES = 1 + Integer.BYTES;

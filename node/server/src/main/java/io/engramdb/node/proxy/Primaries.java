@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.net.Link;
-import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.session.Connection;
 import java.util.HashMap;
 import java.util.List;
@@ -32,12 +31,12 @@ final class Primaries {
   }
 
   private final RelayHost host;
-  private final LinkDialer dialer;
+  private final Link.Dialer dialer;
   private final Consumer<byte[]> broadcast;
   private final LongSupplier clock;
   private final Map<Route.Node, Status> nodes = new HashMap<>();
 
-  Primaries(RelayHost host, LinkDialer dialer, Consumer<byte[]> broadcast, LongSupplier clock) {
+  Primaries(RelayHost host, Link.Dialer dialer, Consumer<byte[]> broadcast, LongSupplier clock) {
     this.host = host;
     this.dialer = dialer;
     this.broadcast = broadcast;

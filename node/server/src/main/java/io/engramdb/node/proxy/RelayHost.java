@@ -46,10 +46,13 @@ public final class RelayHost implements Relay.Handshake {
       Consumer<Bytes> cacheScript,
       Supplier<ClusterView> view,
       NodeTrust trust,
-      BooleanSupplier localOnly) {}
+      BooleanSupplier localOnly,
+      ReceiptLog.Parts log) {}
 
   final Parts parts;
   public final EndpointScope scope;
+  final ReceiptLog receiptLog;
+  final ReceiptLookup lookup;
   private final Map<Long, RelayedSession> attached = new HashMap<>();
 
   /**
@@ -61,6 +64,8 @@ public final class RelayHost implements Relay.Handshake {
   public RelayHost(Parts parts) {
     this.parts = parts;
     scope = new ShardScope(parts);
+    receiptLog = new ReceiptLog(parts.log(), parts.shard());
+    lookup = new ReceiptLookup(receiptLog, parts.shard(), parts.scheduler());
     parts.scheduler().schedule(this::sendHeartbeats, HEARTBEAT_MS);
   }
 
@@ -120,6 +125,8 @@ public final class RelayHost implements Relay.Handshake {
     Session session = parts.sessions().open(connection, id, address, localAddress);
     RelayedSession relayed = new RelayedSession(this, session, connection);
     attached.put(id, relayed);
+    receiptLog.refresh();
+    relayed.promiseAtOnce();
     Frame.ATTACHED.sendTo(connection, ClientSettings.encode(session.state()));
     return relayed;
   }
@@ -133,6 +140,7 @@ public final class RelayHost implements Relay.Handshake {
 
   private void sendHeartbeats() {
     parts.scheduler().schedule(this::sendHeartbeats, HEARTBEAT_MS);
+    receiptLog.heartbeat(!attached.isEmpty());
     List.copyOf(attached.values()).forEach(RelayedSession::sendHeartbeat);
   }
 }

@@ -39,6 +39,7 @@ final class RelayedSession implements Relay {
   private final Connection connection;
   private final ClientState client;
   private final SessionRestorer restorer;
+  private final LinkReceipts receipts;
   private final byte[] header = new byte[Frame.HEADER_BYTES];
 
   /** Frames that report what the running command has changed. */
@@ -66,6 +67,7 @@ final class RelayedSession implements Relay {
     client = session.state();
     restorer = new SessionRestorer(host.parts, session);
     settings = ClientSettings.encode(client);
+    receipts = new LinkReceipts(host.receiptLog, shard, session, () -> settings);
     client.viaEndpoint = true;
     // The local address is that of the endpoint, whose port means nothing on this node.
     client.onSentinelPort = false;
@@ -76,6 +78,21 @@ final class RelayedSession implements Relay {
     session.relayThrough(this);
   }
 
+  /** Writes the promise ahead of {@link Frame#ATTACHED}, so that it covers the first request. */
+  void promiseAtOnce() {
+    byte[] frame = receipts.review();
+    if (frame != null) {
+      connection.write(frame, 0, frame.length);
+    }
+  }
+
+  private void reviewPromise() {
+    byte[] frame = receipts.review();
+    if (frame != null) {
+      session.signal(frame);
+    }
+  }
+
   /** Whether the last request was neither refused nor left waiting. */
   boolean hasExecuted() {
     return !fenced && !ended && !session.hasPendingCommand();
@@ -83,7 +100,7 @@ final class RelayedSession implements Relay {
 
   @Override
   public boolean intercepts(@Nullable CommandSpec spec, Args args) {
-    if (demoted || !shard.state().elected()) {
+    if (demoted || !shard.state().elected() || receipts.isOutdated()) {
       end(Frame.NOT_PRIMARY);
     }
     if (ended) {
@@ -102,6 +119,8 @@ final class RelayedSession implements Relay {
     if (policy == Policy.EXEC && !fenced) {
       failPartialTransaction();
     }
+    reviewPromise();
+    receipts.begin(spec, args);
     return fenced;
   }
 
@@ -138,6 +157,7 @@ final class RelayedSession implements Relay {
       case SYNC -> {
         if (!fenced) {
           confirmEarlyReplies();
+          receipts.replied(Frame.HEADER_BYTES, 0);
           session.signal(Frame.REPLY.encode());
         }
       }
@@ -153,6 +173,8 @@ final class RelayedSession implements Relay {
       case EXPECT -> expectedFingerprint = args.longAt(Control.FIRST);
       case DEADLINE -> deadlineMs = args.longAt(Control.FIRST);
       case SPANS -> WatchList.apply(args, client.transaction, shard.memory().budget());
+      case RECEIPTS -> host.lookup.ask(session, Promise.decode(args.copy(Control.FIRST)));
+      case PROMISE_ENDED -> receipts.endAcknowledged();
       case WRITTEN -> {
         client.lastWriteSequence = shard.position().sequence();
         client.lastWriteEpoch = shard.epoch();
@@ -190,6 +212,7 @@ final class RelayedSession implements Relay {
       reportSettings();
     }
     Frame.REPLY.header(header, replyBytes);
+    receipts.replied(header.length + (changes == null ? 0 : changes.size()), replyBytes);
     if (changes == null) {
       return header;
     }
@@ -301,6 +324,7 @@ final class RelayedSession implements Relay {
   private void end(Frame reason) {
     if (!ended) {
       ended = true;
+      host.lookup.forget(session);
       confirmEarlyReplies();
       session.signal(reason.encode());
     }
@@ -312,6 +336,12 @@ final class RelayedSession implements Relay {
     if (awaited && !connection.isBacklogged()) {
       Frame.HEARTBEAT.sendTo(connection);
     }
+    boolean takesFrames =
+        !ended && !demoted && !client.closeAfterReply && !connection.isBacklogged();
+    if (takesFrames && shard.state() == ShardState.LEADING && !shard.executor().isExecuting()) {
+      reviewPromise();
+      receipts.heartbeat();
+    }
   }
 
   void disconnect() {
@@ -321,6 +351,8 @@ final class RelayedSession implements Relay {
 
   @Override
   public void closed(boolean byServer) {
+    receipts.close();
+    host.lookup.forget(session);
     host.detached(client.id, byServer && !demoted && policy != Policy.QUIT);
   }
 }

@@ -53,6 +53,9 @@ final class Request {
   /** Endpoint time before which the request is not sent. */
   long notBeforeMs;
 
+  /** How many links in a row were lost while this was their oldest request. */
+  int losses;
+
   boolean answered;
   boolean failed;
 

@@ -4,8 +4,10 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.net.RespServer;
 import io.engramdb.node.proxy.EndpointService;
+import io.engramdb.node.proxy.ReceiptLog;
 import io.engramdb.node.proxy.RelayHost;
 import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.Workers;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -40,7 +42,12 @@ record EndpointAssembly(RelayHost host, @Nullable EndpointService sessions) {
                 text -> clients.scripts().scripts().preload(text, shard.keyspaces().scripts()),
                 status::view,
                 clients.trust(),
-                server::isLocalOnly));
+                server::isLocalOnly,
+                ReceiptLog.Parts.of(
+                    storage.durable(),
+                    scan -> Workers.SYSTEM.start("receipts", scan),
+                    () -> configuration.flag("endpoint-receipts"),
+                    configuration.number("endpoint-port") != 0 && !context.isSnapshotter())));
     clients.sessions().onHandshake(host);
     MemberNames names = new MemberNames(() -> storage.members().now().members(), peers.news());
     context.tasks().add(names::refresh);

@@ -27,9 +27,9 @@ import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Coordinator;
 import io.engramdb.node.transaction.coordinator.Decisions;
 import io.engramdb.node.transaction.participant.Bells;
+import io.engramdb.node.transaction.participant.CommitProofs;
 import io.engramdb.node.transaction.participant.Drafts;
 import io.engramdb.node.transaction.participant.Participant;
-import io.engramdb.node.transaction.participant.CommitProofs;
 import io.engramdb.node.transaction.records.JoinedSlots;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.script.Scripts;
@@ -139,6 +139,16 @@ public final class Transactions implements SpanningPort {
   }
 
   @Override
+  public boolean isApplied(long epoch, long attempt) {
+    return coordinator.decisions.isApplied(
+        AttemptId.newBuilder()
+            .setShard(host.shards().ownId())
+            .setEpoch(epoch)
+            .setNumber(attempt)
+            .build());
+  }
+
+  @Override
   public SpanningReply begin(CommandSpec spec, Args args, ClientState client) {
     return requests.begin(spec, args, client);
   }
@@ -221,7 +231,9 @@ public final class Transactions implements SpanningPort {
   }
 
   private boolean hasRecords() {
-    return records.hasPrepares() || !records.decisions().isEmpty() || !records.commitProofs().isEmpty();
+    return records.hasPrepares()
+        || !records.decisions().isEmpty()
+        || !records.commitProofs().isEmpty();
   }
 
   private void activate() {

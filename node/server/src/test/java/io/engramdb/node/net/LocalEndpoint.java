@@ -5,9 +5,12 @@ import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.proxy.EndpointService;
+import io.engramdb.node.proxy.ListedLog;
+import io.engramdb.node.proxy.ReceiptLog;
 import io.engramdb.node.proxy.RelayHost;
 import io.engramdb.node.security.NodeTrust;
 import io.engramdb.node.shard.InternalWrites;
+import io.engramdb.node.shard.Shard;
 import io.netty.channel.DefaultEventLoop;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -37,7 +40,16 @@ public final class LocalEndpoint implements AutoCloseable {
             _ -> {},
             () -> view,
             new NodeTrust(self.id(), ""),
-            () -> false);
+            () -> false,
+            new ReceiptLog.Parts(
+                new ListedLog(List.of()),
+                () -> 0,
+                () -> 0,
+                () -> null,
+                _ -> {},
+                Runnable::run,
+                () -> false,
+                false));
     LinkDialer neverDials =
         new LinkDialer(
             server.server,
@@ -51,6 +63,10 @@ public final class LocalEndpoint implements AutoCloseable {
 
   public <T> T onLoop(Callable<T> task) throws Exception {
     return server.onLoop(task);
+  }
+
+  public Shard shard() {
+    return server.shard();
   }
 
   public boolean hasSession(long clientId) throws Exception {

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -7,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -30,6 +32,9 @@ final class CutRelay implements AutoCloseable {
 
   /** Delays the bytes of new connections in each direction. */
   volatile long delayMs;
+
+  /** Where the output of these server sockets goes instead of to their clients. */
+  private final Map<Socket, OutputStream> dropping = new ConcurrentHashMap<>();
 
   CutRelay(int to, long limitBytes) throws IOException {
     this.to = to;
@@ -101,7 +106,7 @@ final class CutRelay implements AutoCloseable {
     return bytes.length;
   }
 
-  private static void pass(Socket from, Socket into, long limit) {
+  private void pass(Socket from, Socket into, long limit) {
     byte[] buffer = new byte[1 << 14];
     long left = limit;
     try (from;
@@ -113,7 +118,7 @@ final class CutRelay implements AutoCloseable {
         if (count < 0) {
           return;
         }
-        out.write(buffer, 0, count);
+        dropping.getOrDefault(from, out).write(buffer, 0, count);
         left -= count;
       }
     } catch (IOException cut) {
@@ -121,9 +126,18 @@ final class CutRelay implements AutoCloseable {
     }
   }
 
+  /** The present connections bring their clients nothing more. Returns what they miss. */
+  ByteArrayOutputStream dropOutput() {
+    ByteArrayOutputStream dropped = new ByteArrayOutputStream();
+    sockets.stream()
+        .filter(each -> each.getPort() == to)
+        .forEach(each -> dropping.put(each, dropped));
+    return dropped;
+  }
+
   /** Cuts every connection there is. */
   void cut() throws IOException {
-    for (Socket each : sockets) {
+    for (Socket each : Set.copyOf(sockets)) {
       sockets.remove(each);
       each.close();
     }

@@ -31,12 +31,13 @@ class EndpointFaultsTest {
   @TempDir Path root;
 
   @Test
-  void onlyAWriteOfUnknownOutcomeLosesItsConnection() throws Exception {
+  void noRequestLosesItsConnectionWithThePrimary() throws Exception {
     List<Integer> shard = List.of(0, 1, 2);
     try (TestCluster cluster = new TestCluster(root, shard.size())) {
       for (int node : shard) {
         cluster.start(node, shard, CLUSTER_MODE, "endpoint-timeout-ms 19000");
       }
+      cluster.awaitLatestVersion();
       int primary = cluster.primary();
       int replica = (primary + 1) % shard.size();
       RespSocket idle = cluster.endpoint(replica);
@@ -53,8 +54,8 @@ class EndpointFaultsTest {
 
       cluster.stop(primary);
 
-      assertEquals("", writer.rest());
-      check(idle, "INCR b; XADD s 1-1 f v", ":4|$3|1-1|");
+      assertEquals(":4|", writer.reply());
+      check(idle, "INCR b; XADD s 1-1 f v", ":5|$3|1-1|");
       assertTrue(reader.reply().contains("1-1"));
     }
   }

@@ -207,7 +207,7 @@ class TransactionFaultsTest {
   }
 
   @Test
-  void aCoordinatorThatFailsBeforeItsDecisionWritesNothing() throws Exception {
+  void aTransactionRunsOnceIfItsCoordinatorFailsBeforeTheDecision() throws Exception {
     TestNode coordinator = primary(B);
     TestNode next = replica(B);
     whileFrozen(
@@ -217,11 +217,10 @@ class TransactionFaultsTest {
         () -> {
           coordinator.depose(next.name);
           next.await("INFO raft", "raft_state:leading");
-          check(other, "MGET a b c", "*3|$-1|$-1|$-1|");
-          assertEquals("*3|:1|:1|:1|", exec(other, INCREMENTS));
+          assertEquals("*3|:1|:1|:1|", execReply(client));
+          assertEquals("*3|:2|:2|:2|", exec(other, INCREMENTS));
         });
-    assertFalse(client.rest().contains("*3"));
-    check(other, "MGET a b c", "*3|$1|1|$1|1|$1|1|");
+    check(other, "MGET a b c", "*3|$1|2|$1|2|$1|2|");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Bell;
 import io.engramdb.node.transaction.v1.Result;
 import java.util.List;
@@ -37,6 +38,11 @@ public record Answer(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Null
 
   public static Answer of(Blocked blocked) {
     return new Answer(new byte[0], blocked, null);
+  }
+
+  /** Null while the command is blocked. */
+  JobReceipt.@Nullable Reply forReceipt(Invocation command) {
+    return blocked == null ? new JobReceipt.Reply(List.of(reply), command.database()) : null;
   }
 
   @Override

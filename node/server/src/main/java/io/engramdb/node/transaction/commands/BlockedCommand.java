@@ -16,6 +16,7 @@ import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
 import io.engramdb.node.transaction.coordinator.Job;
+import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Bell;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +124,11 @@ final class BlockedCommand {
       tryPop();
     } else {
       Job.Mode mode = command.spec().onlyReads() ? Job.Mode.READ : Job.Mode.TAKE;
-      submit(mode, attempt -> requests.crossings.run(attempt, command), this::answered);
+      submit(
+          mode,
+          attempt -> requests.crossings.run(attempt, command),
+          receiptUnless(_ -> false),
+          this::answered);
     }
   }
 
@@ -136,6 +142,7 @@ final class BlockedCommand {
     submit(
         Job.Mode.READ,
         attempt -> Pops.firstFound(attempt, command),
+        null,
         found -> found.ifPresentOrElse(this::popFrom, () -> answered(none)));
   }
 
@@ -143,6 +150,7 @@ final class BlockedCommand {
     submit(
         Job.Mode.TAKE,
         attempt -> Pops.popFrom(attempt, command, key),
+        receiptUnless(answer -> Resp.isNil(answer.reply())),
         answer -> {
           if (Resp.isNil(answer.reply())) {
             enter(BlockedState.READY);
@@ -153,11 +161,20 @@ final class BlockedCommand {
         });
   }
 
+  private @Nullable JobReceipt<Answer> receiptUnless(Predicate<Answer> triesAgain) {
+    return JobReceipt.<Answer>of(
+        command.client(), answer -> triesAgain.test(answer) ? null : answer.forReceipt(command));
+  }
+
   private <T> void submit(
-      Job.Mode mode, Function<Attempt, CompletableFuture<T>> work, Consumer<T> next) {
+      Job.Mode mode,
+      Function<Attempt, CompletableFuture<T>> work,
+      @Nullable JobReceipt<T> receipt,
+      Consumer<T> next) {
     Job<T> started =
         new Job<>(
             mode, Set.of(), 0, age, attempt -> attempt.inOrder(true, () -> work.apply(attempt)));
+    started.receipt = receipt;
     job = started;
     host.after(
         started.result,

@@ -5,15 +5,20 @@ import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
+import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Caller;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -32,6 +37,20 @@ final class QueuedCommands {
 
   /** A command, and the refusal that replaces it if the client's permissions have changed. */
   private record Item(Invocation command, @Nullable CommandError refusal) {
+    /** The reply of a command that runs after the commit, or null if only running it tells. */
+    byte @Nullable [] fixedReply() {
+      if (refusal != null) {
+        return EncodedReply.error(refusal);
+      }
+      CommandSpec spec = command.spec();
+      if (spec.routing().policy() == Routing.Policy.UNWATCH
+          || ClusterDatabases.selectedAfter(spec, command.args(), -1) >= 0) {
+        return "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+      }
+      boolean pings = spec.fullName().equals("ping") && command.args().count() == 1;
+      return pings ? "+PONG\r\n".getBytes(StandardCharsets.US_ASCII) : null;
+    }
+
     boolean runsInAttempt() {
       return refusal == null
           && (command.spec().usesData() || command.spec().usesDatabase() || command.publishes());
@@ -139,6 +158,33 @@ final class QueuedCommands {
     }
     return Attempt.all(answers)
         .thenCombine(broken, (all, isBroken) -> isBroken ? Optional.empty() : Optional.of(all));
+  }
+
+  /** Null for a client without receipts. */
+  @Nullable JobReceipt<Optional<List<Answer>>> receipt() {
+    return JobReceipt.<Optional<List<Answer>>>of(client, this::forReceipt);
+  }
+
+  /** What {@link #outputOf} will write. */
+  private JobReceipt.Reply forReceipt(Optional<List<Answer>> answers) {
+    int database = client.database;
+    if (answers.isEmpty()) {
+      return new JobReceipt.Reply(List.of(Resp.nilArray(caller.getProtocol())), database);
+    }
+    Iterator<Answer> next = answers.get().iterator();
+    List<byte[]> pieces = new ArrayList<>(List.of(EncodedReply.header('*', items.size())));
+    for (Item item : items) {
+      byte[] piece = item.runsInAttempt() ? next.next().reply() : item.fixedReply();
+      if (piece == null) {
+        return new JobReceipt.Reply(null, client.database);
+      }
+      pieces.add(piece);
+      if (item.refusal() == null) {
+        database =
+            ClusterDatabases.selectedAfter(item.command().spec(), item.command().args(), database);
+      }
+    }
+    return new JobReceipt.Reply(pieces, database);
   }
 
   /** The end of EXEC, for a result of {@link #run}. */

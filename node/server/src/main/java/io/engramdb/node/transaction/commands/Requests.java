@@ -16,6 +16,7 @@ import io.engramdb.node.transaction.common.Room;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Coordinator;
 import io.engramdb.node.transaction.coordinator.Job;
+import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Caller;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the requests of this node's clients into jobs for its coordinator. */
 public final class Requests {
@@ -84,7 +86,8 @@ public final class Requests {
         command.spec().runsScript() ? 1 : 0,
         keys,
         TransactionState.heapBytesOf(command.args()),
-        attempt -> crossings.inOrder(attempt, command));
+        attempt -> crossings.inOrder(attempt, command),
+        JobReceipt.<Answer>of(command.client(), answer -> answer.forReceipt(command)));
   }
 
   private CompletableFuture<ClientRequest.Output> transaction(QueuedCommands commands) {
@@ -97,7 +100,8 @@ public final class Requests {
             commands.scriptCount(),
             commands.keys(),
             commands.sizeBytes(),
-            commands::run)
+            commands::run,
+            commands.receipt())
         .thenApply(commands::outputOf);
   }
 
@@ -107,11 +111,13 @@ public final class Requests {
       int scripts,
       Set<DatabaseKey> keys,
       long sizeBytes,
-      Function<Attempt, CompletableFuture<T>> program) {
+      Function<Attempt, CompletableFuture<T>> program,
+      @Nullable JobReceipt<T> receipt) {
     Job.Mode mode = onlyReads ? Job.Mode.READ : Job.Mode.WRITE;
     Job<T> job = new Job<>(mode, keys, sizeBytes, coordinator.newAge(), program);
     job.runsInSteps = runsInSteps;
     job.scripts = scripts;
+    job.receipt = receipt;
     if (sizeBytes > SMALL_BYTES && sizeBytes <= 2L * host.limitBytes()) {
       Room.forRequest(host, COPIES * sizeBytes, keys);
     }

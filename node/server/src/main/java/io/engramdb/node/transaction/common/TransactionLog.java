@@ -53,7 +53,13 @@ public final class TransactionLog {
    * @return false if the shard must rebuild its memory instead, and nothing is logged
    */
   public boolean commit(Change.@Nullable Builder change, AttemptId id, Writes writes) {
-    return changeShard(() -> apply(change, id, writes));
+    return commit(change, id, writes, () -> {});
+  }
+
+  /** As above, with a task that adds receipts to the record. */
+  public boolean commit(
+      Change.@Nullable Builder change, AttemptId id, Writes writes, Runnable logReceipts) {
+    return changeShard(() -> apply(change, id, writes, logReceipts));
   }
 
   /** After an exception in such work, memory and log may differ, so the member must end. */
@@ -66,7 +72,8 @@ public final class TransactionLog {
     }
   }
 
-  private boolean apply(Change.@Nullable Builder change, AttemptId id, Writes writes) {
+  private boolean apply(
+      Change.@Nullable Builder change, AttemptId id, Writes writes, Runnable logReceipts) {
     if (change == null) {
       JoinedSlots.log(shard);
     }
@@ -82,7 +89,8 @@ public final class TransactionLog {
                         commands,
                         i -> writes.getEffects(i).getNoLoopClient(),
                         i -> !writes.getEffects(i).getNoTouch(),
-                        provenance));
+                        provenance,
+                        logReceipts));
     if (!(writes.getHasEvents() ? host.hub().withoutEvents(apply) : apply.get())) {
       return false;
     }

@@ -49,6 +49,7 @@ public final class Attempt {
   public final AttemptScripts scripts = new AttemptScripts();
   public final TimeLag lag;
   final AttemptMessages messages = new AttemptMessages();
+  final AttemptReceipts receipts = new AttemptReceipts();
 
   private final Host host;
   private final Map<String, SlotSet> owners;
@@ -207,6 +208,7 @@ public final class Attempt {
         "a restart of an attempt that is busy");
     lag.restart();
     messages.clear();
+    receipts.clear();
     heldBytes = 0;
     return all(channels.values().stream().map(Channel::restart).toList());
   }

@@ -187,7 +187,9 @@ public final class Decisions {
     if (own == null
         || !mayDecide()
         || host.shard().epoch() != attempt.id.getEpoch()
-        || !log.commit(change, attempt.id, own)) {
+        || attempt.receipts.cancelFenced()
+        || !log.commit(
+            change, attempt.id, own, () -> attempt.receipts.log(attempt.id.getNumber()))) {
       attempt.fail(Interruption.RETRY);
       return;
     }
@@ -275,6 +277,11 @@ public final class Decisions {
   private boolean isSettled(AttemptId id, String shard) {
     Decision decision = records.decisions().getOrDefault(id, Decision.getDefaultInstance());
     return host.isLeading() && !decision.getParticipantsList().contains(shard);
+  }
+
+  /** Whether all participants have applied an attempt whose decision has committed. */
+  public boolean isApplied(AttemptId id) {
+    return host.isLeading() && (!records.decisions().containsKey(id) || finished.contains(id));
   }
 
   /** The participants that have not confirmed a decision, as far as this node knows. */

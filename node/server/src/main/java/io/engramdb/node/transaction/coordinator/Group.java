@@ -258,7 +258,9 @@ final class Group {
     if (!current.isOver()) {
       deliveries = all;
 
-      coordinator.decisions.commit(current, takes, () -> coordinator.release(this));
+      // A receipt must be in this shard's log, so it needs a decision.
+      boolean delegates = takes && current.receipts.isEmpty();
+      coordinator.decisions.commit(current, delegates, () -> coordinator.release(this));
     }
   }
 

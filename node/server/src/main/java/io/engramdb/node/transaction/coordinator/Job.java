@@ -7,6 +7,7 @@ import io.engramdb.node.transaction.v1.Age;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Work that must run atomically: a command, or the commands of a transaction.
@@ -41,6 +42,9 @@ public final class Job<T> {
   /** Whether it makes further calls after the first replies, for which a group would wait. */
   public boolean runsInSteps;
 
+  /** Null unless the client's endpoint relies on receipts. */
+  public @Nullable JobReceipt<T> receipt;
+
   private long excusedMs;
 
   private final Function<Attempt, CompletableFuture<T>> program;
@@ -73,6 +77,14 @@ public final class Job<T> {
 
   /** Returns what delivers the result, once the attempt has committed. */
   CompletableFuture<Runnable> runIn(Attempt attempt) {
-    return program.apply(attempt).thenApply(value -> () -> result.complete(value));
+    return program
+        .apply(attempt)
+        .thenApply(
+            value -> {
+              if (receipt != null) {
+                attempt.receipts.add(this, receipt, value);
+              }
+              return () -> result.complete(value);
+            });
   }
 }
