@@ -98,7 +98,7 @@ final class SimCluster {
     return shard(shard).nodes().stream().map(this::processOf).toList();
   }
 
-  private SimSlotNode processOf(SimNode node) {
+  SimSlotNode processOf(SimNode node) {
     return Objects.requireNonNull(processes.get(node));
   }
 

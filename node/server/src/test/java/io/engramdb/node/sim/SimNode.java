@@ -212,7 +212,10 @@ final class SimNode {
               writer.target(buffer);
               return writer;
             },
-            client -> client.authenticated = true);
+            client -> {
+              client.authenticated = true;
+              client.user = "default";
+            });
     running = true;
     try {
       durable.start();

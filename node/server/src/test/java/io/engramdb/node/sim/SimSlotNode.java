@@ -1,6 +1,7 @@
 package io.engramdb.node.sim;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.ClusterNode;
 import io.engramdb.node.cluster.ClusterView;
@@ -9,6 +10,11 @@ import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.cluster.SlotCheck;
 import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.CommandFamily;
+import io.engramdb.node.command.CommandGroup;
+import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.DatabaseUse;
+import io.engramdb.node.command.Routing;
+import io.engramdb.node.command.Traits;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.commands.PubSubCommands;
 import io.engramdb.node.commands.SlotMoveCommands;
@@ -81,6 +87,10 @@ final class SimSlotNode implements SlotMover.Node {
     return node.shard().state() == ShardState.LEADING && SimCluster.owned(node).contains(slot);
   }
 
+  MessageHub hub() {
+    return Objects.requireNonNull(hub);
+  }
+
   /** Lets the process publish messages. */
   void publishThrough(MessageHub newHub) {
     hub = newHub;
@@ -94,9 +104,26 @@ final class SimSlotNode implements SlotMover.Node {
             this::view,
             node.durable()::heardIndex);
     return new CommandSet(
-        SimNode.table(moves, new PubSubCommands(node::sessions, () -> Objects.requireNonNull(hub))),
+        SimNode.table(
+            moves,
+            SimSlotNode::addSelect,
+            new PubSubCommands(node::sessions, () -> Objects.requireNonNull(hub))),
         List.of(check),
         ExecutionListener.NONE);
+  }
+
+  private static void addSelect(CommandTable.Builder table) {
+    table
+        .group(CommandGroup.CONNECTION, FeatureVersion.INITIAL)
+        .other(
+            "select",
+            "1.0.0",
+            2,
+            (context, args, reply) -> {
+              context.client().database = (int) args.longAt(1);
+              reply.ok();
+            })
+        .add(Traits.KEYLESS, Routing.of(Routing.Policy.SETTING), DatabaseUse.SELECTS);
   }
 
   /** Replaces CLUSTER MIGRATION IMPORT, whose random ids would not follow from the seed. */
