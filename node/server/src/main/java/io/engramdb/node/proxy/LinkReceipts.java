@@ -157,7 +157,7 @@ final class LinkReceipts implements ReceiptWriter {
 
   @Override
   public boolean mayCommit() {
-    return !closed && !isOutdated();
+    return (!closed || log.orphans.mayCommit(tag)) && !isOutdated();
   }
 
   @Override
@@ -233,6 +233,11 @@ final class LinkReceipts implements ReceiptWriter {
   /** A request that is executing still logs its receipt. */
   void close() {
     closed = true;
+    boolean mayContinue =
+        shard.executor().isExecuting() || (session.hasPendingCommand() && !session.blocked());
+    if (promise != null && mayContinue) {
+      log.orphans.add(tag);
+    }
     parked.clear();
   }
 }

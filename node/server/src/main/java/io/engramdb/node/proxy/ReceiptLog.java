@@ -53,6 +53,7 @@ public final class ReceiptLog {
   }
 
   final Parts parts;
+  final OrphanedRequests orphans;
   private final Shard shard;
 
   /** The committed index at each recent heartbeat. */
@@ -64,6 +65,7 @@ public final class ReceiptLog {
   ReceiptLog(Parts parts, Shard shard) {
     this.parts = parts;
     this.shard = shard;
+    orphans = new OrphanedRequests(shard.memory().budget());
   }
 
   /** Reads the directive, which is too slow for each request. */

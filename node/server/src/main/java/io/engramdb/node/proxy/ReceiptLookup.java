@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>The question arrives on a new link of the same client, whose handshake has ended the lost
- *       link's session on this node.
+ *       link's session on this node. The question cancels its undecided transaction across shards.
  *   <li>A primary of an older epoch than the lost link's does not answer.
  *   <li>The log is read once this node has proved that it leads, and all its effects have
  *       committed.
@@ -66,6 +66,7 @@ final class ReceiptLookup {
     if (applying.containsKey(session) || questions.putIfAbsent(session, promise) != null) {
       throw new IllegalStateException("a link asks for receipts twice");
     }
+    log.orphans.fence(promise.tag());
     if (!inLedger) {
       inLedger = true;
       shard

@@ -56,6 +56,7 @@ class ReceiptMutationTest {
         arguments(
             Schedule.REQUEST_ARRIVES_LATE, "proxy.RelayHost", skips("attach", "disconnect"), "1 2"),
         arguments(Schedule.VOTE_ARRIVES_LATE, ATTEMPT, answers("cancelFenced", 0), "[2, 2]"),
+        arguments(Schedule.VOTE_ARRIVES_LATE, LOOKUP, skips("ask", "fence"), "[2, 2]"),
         arguments(
             Schedule.WRITE_COMMITS_LATE, LOOKUP, redirects("beginPass", "confirm", MUTANTS), "2"),
         arguments(
