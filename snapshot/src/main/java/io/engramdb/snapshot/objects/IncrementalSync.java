@@ -79,7 +79,8 @@ public final class IncrementalSync extends OutputStream {
   private boolean awaitSyncer(Duration limit) throws IOException {
     try {
       boolean isIdle = syncer == null || syncer.join(limit);
-      if (failure instanceof IOException cause) {
+      IOException cause = failure;
+      if (cause != null) {
         throw new IOException(cause.getMessage(), cause);
       }
       return isIdle;
