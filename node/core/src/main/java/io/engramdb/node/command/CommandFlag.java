@@ -54,6 +54,12 @@ public enum CommandFlag {
   NOT_REPEATABLE,
   /** Concerns the connection, but not how other commands run or reply. */
   KEEPS_BEHAVIOR,
+  /** Sets the connection's {@link MaintenanceNotices}. */
+  CHOOSES_NOTICES,
+  /** Its reply shows the cluster's primaries, and clients cache it. */
+  REPORTS_TOPOLOGY,
+  /** Its handler may answer CLUSTERDOWN, even if the routing check has passed. */
+  NEEDS_TOPOLOGY,
   /** See {@link CommandSpec#isAlwaysSync}. */
   ALWAYS_SYNC,
   /** Its first argument is a channel, for which the user needs permission. */

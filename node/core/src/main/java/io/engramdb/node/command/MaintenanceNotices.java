@@ -15,7 +15,7 @@ public enum MaintenanceNotices {
       List.of("INTERNAL-IP", "INTERNAL-FQDN", "EXTERNAL-IP", "EXTERNAL-FQDN");
 
   public static boolean isChosenBy(CommandSpec spec) {
-    return spec.fullName().equals("client|maint_notifications");
+    return spec.has(CommandFlag.CHOOSES_NOTICES);
   }
 
   /**

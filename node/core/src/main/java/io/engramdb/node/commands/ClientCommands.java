@@ -141,7 +141,11 @@ public final class ClientCommands implements CommandFamily {
     // go-redis fails if one node accepts this and another refuses it.
     plain(table, "maint_notifications", "7.2.0", -3, ClientCommands::maintNotifications)
         .requires(FeatureVersion.EXTENDED_TRANSACTIONS)
-        .flags(CommandFlag.NO_MULTI, CommandFlag.ALLOW_BUSY, CommandFlag.KEEPS_BEHAVIOR)
+        .flags(
+            CommandFlag.NO_MULTI,
+            CommandFlag.ALLOW_BUSY,
+            CommandFlag.KEEPS_BEHAVIOR,
+            CommandFlag.CHOOSES_NOTICES)
         .add(KEYLESS, Routing.of(Policy.SETTING));
     admin(table, "no-evict", "7.0.0", 3, ClientCommands::noEvict)
         .flags(CommandFlag.KEEPS_BEHAVIOR)

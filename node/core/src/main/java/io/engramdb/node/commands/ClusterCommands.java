@@ -6,6 +6,7 @@ import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
+import static io.engramdb.node.command.CommandFlag.REPORTS_TOPOLOGY;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.Traits.ON_ANCHOR;
 
@@ -128,7 +129,10 @@ public final class ClusterCommands implements CommandFamily {
         .other("getkeysinslot", "3.0.0", 4, inCluster(this::getKeysInSlot))
         .flags(STALE, LISTS_KEYS)
         .add(ON_ANCHOR);
-    table.other("info", "3.0.0", 2, inCluster(this::info)).flags(STALE).add(ON_ANCHOR);
+    table
+        .other("info", "3.0.0", 2, inCluster(this::info))
+        .flags(STALE, REPORTS_TOPOLOGY)
+        .add(ON_ANCHOR);
     table
         .other("keyslot", "3.0.0", 3, inCluster(this::keySlot))
         .flags(STALE)
@@ -136,7 +140,10 @@ public final class ClusterCommands implements CommandFamily {
     table.other("links", "7.0.0", 2, inCluster(this::links)).flags(STALE).add(ON_ANCHOR);
     table.other("myid", "3.0.0", 2, inCluster(this::myId)).flags(STALE).add(ON_ANCHOR);
     table.other("myshardid", "7.2.0", 2, inCluster(this::myShardId)).flags(STALE).add(ON_ANCHOR);
-    table.other("nodes", "3.0.0", 2, inCluster(this::nodes)).flags(STALE).add(ON_ANCHOR);
+    table
+        .other("nodes", "3.0.0", 2, inCluster(this::nodes))
+        .flags(STALE, REPORTS_TOPOLOGY)
+        .add(ON_ANCHOR);
     table
         .other("replicas", "5.0.0", 3, inCluster(this::replicas))
         .flags(ADMIN, STALE)
@@ -145,8 +152,14 @@ public final class ClusterCommands implements CommandFamily {
         .other("slaves", "3.0.0", 3, inCluster(this::replicas))
         .flags(ADMIN, STALE)
         .add(ON_ANCHOR, Restriction.NONE);
-    table.other("shards", "7.0.0", 2, inCluster(this::shards)).flags(STALE).add(ON_ANCHOR);
-    table.other("slots", "3.0.0", 2, this::slots).flags(STALE, ENGRAM_ONLY).add(ON_ANCHOR);
+    table
+        .other("shards", "7.0.0", 2, inCluster(this::shards))
+        .flags(STALE, REPORTS_TOPOLOGY)
+        .add(ON_ANCHOR);
+    table
+        .other("slots", "3.0.0", 2, this::slots)
+        .flags(STALE, REPORTS_TOPOLOGY, ENGRAM_ONLY)
+        .add(ON_ANCHOR);
     table
         .other(
             "help",

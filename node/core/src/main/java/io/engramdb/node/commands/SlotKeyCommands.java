@@ -3,6 +3,7 @@ package io.engramdb.node.commands;
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.CHANGES_ALL_KEYS;
 import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
+import static io.engramdb.node.command.CommandFlag.NEEDS_TOPOLOGY;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 
 import io.engramdb.node.base.FeatureVersion;
@@ -40,7 +41,7 @@ final class SlotKeyCommands implements CommandFamily {
     List<KeySpec> cursor = List.of(KeySpec.key(1).with(KeyFlag.NOT_KEY));
     table
         .read("clusterscan", "9.1.0", -2, cursor, ClusterScan::execute)
-        .flags(LISTS_KEYS)
+        .flags(LISTS_KEYS, NEEDS_TOPOLOGY)
         .categories(AclCategory.KEYSPACE)
         .add(Traits.READS, MemoryCost.PARSED, ColdReads.NONE);
     table

@@ -5,13 +5,13 @@ import io.engramdb.node.command.AdmissionCheck;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.session.RequestHold;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
 import io.engramdb.node.shard.ShardState;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,10 +27,6 @@ final class SuccessorWait implements RequestHold {
   private static final long UNEXPLAINED_MS = 1000;
 
   private static final long POLL_MS = 2;
-
-  /** A client would keep a topology without a primary. */
-  private static final Set<String> TOPOLOGY =
-      Set.of("cluster|slots", "cluster|shards", "cluster|nodes", "cluster|info");
 
   private final DurableShard durable;
   private final Shard shard;
@@ -96,10 +92,11 @@ final class SuccessorWait implements RequestHold {
     if (!client.authenticated || client.viaEndpoint) {
       return false;
     }
-    if (TOPOLOGY.contains(spec.fullName())) {
+    // A client would keep a topology without a primary.
+    if (spec.has(CommandFlag.REPORTS_TOPOLOGY)) {
       return shard.state() == ShardState.FOLLOWING && durable.expectsSuccessor();
     }
-    if (spec.name().equals("clusterscan")) {
+    if (spec.has(CommandFlag.NEEDS_TOPOLOGY)) {
       return true;
     }
     CommandError refusal = routing.refuse(spec, args, client);
