@@ -77,7 +77,7 @@ public final class CommandSpec {
     this.container = container;
     this.since = since;
     this.arity = arity;
-    this.flags = Collections.unmodifiableSet(flags);
+    this.flags = flags;
     this.keys = List.copyOf(keys);
     this.group = group;
     this.replication = replication;
@@ -246,7 +246,7 @@ public final class CommandSpec {
   }
 
   public Set<CommandFlag> flags() {
-    return flags;
+    return Collections.unmodifiableSet(flags);
   }
 
   public boolean has(CommandFlag flag) {
