@@ -89,6 +89,16 @@ class ReceiptsTest {
   }
 
   @Test
+  void eachWriteKeepsTheReadsOfItsSlotAndOfAllSlots() throws Exception {
+    sendAndLose("GET b; GET c; EXISTS c; INCR b; GET b; INCR c; INCRBY b 70", ":71|");
+    cutAndExpect("$-1|$-1|:0|:1|$1|1|:1|:71|");
+
+    // SORT_RO may read other keys, so it counts as in all slots.
+    sendAndLose("GET c; SORT_RO {b}none; EXISTS c; INCR b; DEL c; INCRBY b 8", ":80|");
+    cutAndExpect("$1|1|*0|:1|:72|:1|:80|");
+  }
+
+  @Test
   void theEndpointSuppliesTheRepliesBeforeExec() throws Exception {
     sendAndLose("MULTI; INCR b; INCR b; EXEC", "*2|:1|");
     cutAndExpect(QUEUED + "*2|:1|:2|");
