@@ -143,6 +143,11 @@ public enum FeatureVersion {
     return isAtLeast(EXTENDED_TRANSACTIONS);
   }
 
+  /** Whether the log names a version whose members may hold only the standard limits. */
+  public boolean admitsSmallerMembers() {
+    return isStored() && !supportsRaisedLimits();
+  }
+
   /** Whether every member holds as much data as the raised {@link HeapLimits} allow. */
   public boolean supportsRaisedLimits() {
     return isAtLeast(EXTENDED_TRANSACTIONS);

@@ -53,8 +53,7 @@ final class DataLimit {
     budget.raiseLimits(isRaised());
     limits.maxMemoryBytes = Math.min(configuredBytes, budget.dataLimitBytes());
     keyspaces.limitMemory(limits.maxMemoryBytes);
-    FeatureVersion version = keyspaces.features().current();
-    boolean hasEarlierMembers = version.isStored() && !version.supportsRaisedLimits();
+    boolean hasEarlierMembers = keyspaces.features().current().admitsSmallerMembers();
     keyspaces.limitEarlierSize(hasEarlierMembers ? budget.dataLimitBytes() : 0);
   }
 }

@@ -66,9 +66,7 @@ final class SmallestHeap {
 
   /** A member of an earlier release sends no report. */
   private long smallestBytes() {
-    FeatureVersion current = version.get();
-    boolean hasEarlierMembers = current.isStored() && !current.supportsRaisedLimits();
-    long silentBytes = hasEarlierMembers ? earlierBytes : budget.heapBytes();
+    long silentBytes = version.get().admitsSmallerMembers() ? earlierBytes : budget.heapBytes();
     return peers.get().stream()
         .mapToLong(peer -> reportedBytes.getOrDefault(peer, silentBytes))
         .reduce(budget.heapBytes(), Math::min);
