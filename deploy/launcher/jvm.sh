@@ -28,7 +28,7 @@ add_server_flags() {
   flags+=(
     -XX:+UseG1GC -XX:MaxGCPauseMillis=20
     # A full heap has no empty regions, and less garbage than G1 would bother to collect.
-    -XX:+UnlockExperimentalVMOptions -XX:G1MixedGCLiveThresholdPercent=90 -XX:G1HeapWastePercent=1
+    -XX:+UnlockExperimentalVMOptions -XX:G1MixedGCLiveThresholdPercent=95 -XX:G1HeapWastePercent=1
     # Objects that survive two collections are data, so further copying is wasted.
     -XX:MaxTenuringThreshold=1
     # A nearly full heap is marked again and again. Looking for unused classes and compiled code
@@ -94,7 +94,9 @@ add_cache_flags() {
 add_collector_flags() {
   local region least most
   region=$(region_mb "$1")
-  least=$((region > 4 ? 3 * region : 16))
+  # In a nearly full heap G1 takes the least size. Each pause must then free more old regions than
+  # its survivors fill, or the heap runs into a full collection.
+  least=$((region > 2 ? 3 * region : 8))
   # With a young generation of one size, G1 would not fill a pause with old regions.
   most=$(($2 > least ? $2 : least + region))
   flags+=(
@@ -102,7 +104,7 @@ add_collector_flags() {
     "-XX:G1HeapRegionSize=${region}m"
     "-XX:NewSize=${least}m" "-XX:MaxNewSize=${most}m"
     # One pause copies at least this fraction of the old regions, whatever the pause goal says.
-    "-XX:G1MixedGCCountTarget=$(($1 > 192 ? $1 / 24 : 8))"
+    "-XX:G1MixedGCCountTarget=$(($1 > 288 ? $1 / 36 : 8))"
   )
 }
 
