@@ -176,7 +176,7 @@ final class SnapshotRun {
     long verifiesUpToBytes = slots == null ? pauseAtBytes + pauseAtBytes / 2 : 0;
     stream =
         new SnapshotStream(
-            directory, settings.writer(), guard, verifiesUpToBytes, this::stopIfCancelled);
+            directory, settings.writer(), guard, pauseAtBytes, verifiesUpToBytes, this::stopIfCancelled);
     // Neither compressed nor summed: that would be the shard's time. The newer version only where
     // it
     // is needed: fewer servers read it.
@@ -373,7 +373,7 @@ final class SnapshotRun {
   /** The heap that this snapshot holds. */
   long memoryBytes() {
     boolean writing = publishing && published.getCount() > 0;
-    return stream.waitingBytes()
+    return stream.bufferBytes()
         + walk.droppedBytes()
         + held.retainedBytes()
         + cold.memoryBytes()
@@ -392,7 +392,7 @@ final class SnapshotRun {
 
   /** Gives memory back: waits if only the snapshot thread has work left, and gives up otherwise. */
   void reclaim() {
-    if (memoryBytes() - stream.waitingBytes() < memory.budget().overdraftBytes()) {
+    if (memoryBytes() - stream.bufferBytes() < memory.budget().overdraftBytes()) {
       return;
     }
     if (!publishing) {

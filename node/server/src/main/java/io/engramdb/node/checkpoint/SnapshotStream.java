@@ -20,14 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotStream extends OutputStream {
 
-  private static final int CHUNK_BYTES = 1 << 16;
-
   private final SnapshotDirectory directory;
   private final Executor writer;
   private final SpaceGuard guard;
   private final Runnable stopIfCancelled;
   private final AtomicLong waitingBytes = new AtomicLong();
-  private byte[] chunk = new byte[CHUNK_BYTES];
+  private final SpareChunks spares;
+  private byte[] chunk;
 
   /** Whether the thread of snapshots itself encodes: then it also writes at once. */
   private boolean handedOver;
@@ -54,6 +53,7 @@ final class SnapshotStream extends OutputStream {
   /**
    * Creates a stream.
    *
+   * @param queueBytes what usually waits for the writing thread at most
    * @param verifiesUpToBytes once more than this waits, verification is left to the complete file
    * @param stopIfCancelled runs for each block that the snapshot thread encodes or reads back
    */
@@ -61,6 +61,7 @@ final class SnapshotStream extends OutputStream {
       SnapshotDirectory directory,
       Executor writer,
       SpaceGuard guard,
+      long queueBytes,
       long verifiesUpToBytes,
       Runnable stopIfCancelled) {
     this.stopIfCancelled = stopIfCancelled;
@@ -69,11 +70,18 @@ final class SnapshotStream extends OutputStream {
     this.directory = directory;
     this.writer = writer;
     this.guard = guard;
+    spares = new SpareChunks(queueBytes);
+    chunk = spares.take();
   }
 
   /** Bytes that were given to the writing thread and are not written yet. */
   long waitingBytes() {
     return waitingBytes.get();
+  }
+
+  /** The heap of the chunks that wait, and of those that are kept for reuse. */
+  long bufferBytes() {
+    return waitingBytes() + spares.sizeBytes();
   }
 
   /** Why the file cannot be completed, or null. */
@@ -124,12 +132,15 @@ final class SnapshotStream extends OutputStream {
     handedOver = true;
     // Parsing a large value beside its image would need the memory of both.
     verifier.stopFollowing();
+    spares.clear();
   }
 
   private void send() {
-    byte[] full = used == chunk.length ? chunk : Arrays.copyOf(chunk, used);
     int length = used;
-    chunk = new byte[CHUNK_BYTES];
+    byte[] full = length == chunk.length ? chunk : Arrays.copyOf(chunk, length);
+    if (length == chunk.length) {
+      chunk = spares.take();
+    }
     used = 0;
     waitingBytes.addAndGet(length);
     long known = boundary;
@@ -158,13 +169,15 @@ final class SnapshotStream extends OutputStream {
       abort();
     } finally {
       waitingBytes.addAndGet(-length);
+      spares.release(bytes);
     }
   }
 
   /** A fault of the codec costs this snapshot, not the node. */
   private void verify(byte[] bytes, int length, long knownBoundary) throws IOException {
     try {
-      verifier.follow(bytes, length, knownBoundary);
+      // The verifier may keep its chunk until the next one.
+      verifier.follow(Arrays.copyOf(bytes, length), length, knownBoundary);
     } catch (RuntimeException e) {
       throw new IOException("the snapshot cannot be parsed: " + e, e);
     }
@@ -198,6 +211,7 @@ final class SnapshotStream extends OutputStream {
     if (present != null) {
       present.abort();
     }
+    spares.clear();
     if (failure == null) {
       failure = new IOException("the snapshot was given up");
     }

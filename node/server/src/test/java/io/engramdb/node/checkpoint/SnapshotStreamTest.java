@@ -24,7 +24,7 @@ class SnapshotStreamTest {
           throw new CancellationException();
         };
     SnapshotStream stream =
-        new SnapshotStream(SnapshotDirectory.open(root), Runnable::run, guard, 0, cancelled);
+        new SnapshotStream(SnapshotDirectory.open(root), Runnable::run, guard, 0, 0, cancelled);
     stream.handOver();
 
     assertThrows(CancellationException.class, () -> stream.write(new byte[8 << 20]));
