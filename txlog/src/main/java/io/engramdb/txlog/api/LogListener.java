@@ -97,6 +97,14 @@ public interface LogListener {
   }
 
   /**
+   * Whether a follower should read no further appends just now. It must turn false again well
+   * within a second. Any thread may call this at any time. Must not block.
+   */
+  default boolean delaysAppends() {
+    return false;
+  }
+
+  /**
    * The heap that the log may use for entries that it has neither delivered nor left on disk.
    * Beyond it, the member accepts no more entries until the listener catches up. Read once, at the
    * start.

@@ -1,5 +1,6 @@
 package io.engramdb.txlog.ratis;
 
+import io.engramdb.txlog.api.LogListener;
 import java.util.TreeMap;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -19,6 +20,7 @@ final class ApplyBacklog {
   private static final int ENTRY_OVERHEAD_BYTES = 512;
 
   private final RaftServer.Division division;
+  private final LogListener listener;
   private final long limitBytes;
 
   /** The cost of each append, by its last index. */
@@ -26,9 +28,10 @@ final class ApplyBacklog {
 
   private long bytes;
 
-  ApplyBacklog(RaftServer.Division division, long limitBytes) {
+  ApplyBacklog(RaftServer.Division division, LogListener listener) {
     this.division = division;
-    this.limitBytes = Math.max(limitBytes, MIN_LIMIT_BYTES);
+    this.listener = listener;
+    limitBytes = Math.max(listener.maxBacklogBytes(), MIN_LIMIT_BYTES);
   }
 
   /** Counts an append. One that Ratis rejects counts too, until its index is applied. */
@@ -41,7 +44,7 @@ final class ApplyBacklog {
 
   /** Whether reading must pause. */
   boolean isFull() {
-    return exceeds(limitBytes);
+    return exceeds(limitBytes) || listener.delaysAppends();
   }
 
   /** Whether appends must be refused. A leader that keeps reconnecting gets past a pause. */

@@ -210,7 +210,7 @@ public final class RatisTxLog implements TxLog {
     }
     MemberRpc rpc = (MemberRpc) server.getServerRpc();
     patches.beforeStart(division, rpc.inbox()::finish);
-    rpc.backlog(new ApplyBacklog(division, listener.maxBacklogBytes()));
+    rpc.backlog(new ApplyBacklog(division, listener));
     bridge.deferWhenBusy(
         division, directory.segments(), directory.segments().toFile()::getUsableSpace);
     config.members().forEach(rpc.authenticator()::add);

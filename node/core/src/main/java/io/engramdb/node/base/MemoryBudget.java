@@ -111,6 +111,7 @@ public final class MemoryBudget {
   private final long capacityBytes;
   private final NativeBudget outside;
   private final PauseGuard pauseGuard;
+  private final HeapPacer pacer = new HeapPacer(System::nanoTime);
   private final Map<Use, Account> accounts = new EnumMap<>(Use.class);
   private final List<LongConsumer> reclaimers = new ArrayList<>();
   private final List<LongConsumer> clientReclaimers = new ArrayList<>();
@@ -259,6 +260,10 @@ public final class MemoryBudget {
   /** The bound of an internal queue: its usual size, or less on a small heap. */
   public int queueLimitBytes(int usualBytes) {
     return (int) Math.min(usualBytes, heapBytes / 32);
+  }
+
+  public HeapPacer pacer() {
+    return pacer;
   }
 
   public PauseGuard pauseGuard() {

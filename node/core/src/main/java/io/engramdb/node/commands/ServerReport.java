@@ -288,6 +288,7 @@ final class ServerReport {
     line("mem_budget_capacity", budget.capacityBytes());
     line("mem_budget_available", budget.availableBytes());
     line("mem_budget_data_limit", budget.currentDataLimitBytes());
+    line("mem_collector_write_delays", budget.pacer().delays());
     for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
       line("mem_budget_" + use.label(), budget.usedBytes(use));
     }

@@ -107,6 +107,7 @@ public final class Shard {
   private final BlockedClients blocked;
   private final HeldKeys heldKeys;
   private final Upkeep upkeep;
+  private final WritePacing pacing;
   private final @Nullable ShardTier tier;
   private final NodeMetrics metrics;
   private final FeatureShard forFeatures;
@@ -164,6 +165,7 @@ public final class Shard {
     executor = executor(parts, tracker, memory);
     heldKeys = new HeldKeys(keyspaces, limits);
     upkeep = new Upkeep(keyspaces, scheduler, () -> !stopped && !limits.backgroundPaused);
+    pacing = new WritePacing(parts.budget().pacer(), scheduler, this);
     parts.budget().roomMaker(new DataShrinker(this, scheduler));
     tier = keyspaces.tier() instanceof ColdTier cold ? new ShardTier(this, scheduler, cold) : null;
     replicated =
@@ -490,7 +492,7 @@ public final class Shard {
     return !mayWrite || state != ShardState.LEADING || storageKeepsUp();
   }
 
-  /** Whether the log, the flash tier and the subscribers to key changes keep up with writes. */
+  /** Whether the log, the collector, the flash tier and subscribers keep up with writes. */
   public boolean hasRoomForWrites() {
     return storageKeepsUp() && !heldKeys.isThrottled();
   }
@@ -501,7 +503,7 @@ public final class Shard {
   }
 
   private boolean storageKeepsUp() {
-    return hasBudget() && (tier == null || !tier.delaysWrites());
+    return hasBudget() && !pacing.delaysWrites() && (tier == null || !tier.delaysWrites());
   }
 
   /** The client waits for keys from now on. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.durability;
 
+import io.engramdb.node.base.HeapPacer;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.shard.ReplayPrefetch;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,8 @@ final class CommitFeed implements LogListener {
 
   /** Bytes of records after which the event loop serves its sockets, however many more wait. */
   private static final int BYTES_PER_SLICE = 256 << 10;
+
+  private static final long PACER_POLL_NANOS = 2_000_000;
 
   /** Hears the notices on the shard's thread. */
   interface Handler {
@@ -84,6 +88,7 @@ final class CommitFeed implements LogListener {
   private final java.util.function.Consumer<Throwable> onFailure;
   private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
   private final Semaphore room;
+  private final HeapPacer pacer;
   private final int limitBytes;
   private final int maxBacklogBytes;
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -91,6 +96,9 @@ final class CommitFeed implements LogListener {
   private final Runnable drain = this::drain;
   private final @Nullable ReplayPrefetch prefetch;
   private volatile boolean discarded;
+
+  /** From an election to its end. A successor replays at full speed, because clients wait. */
+  private volatile boolean elected;
 
   /** Bytes delivered in the current slice. Shard thread only. */
   private int sliceBytes;
@@ -105,6 +113,7 @@ final class CommitFeed implements LogListener {
     limitBytes = budget.queueLimitBytes(MAX_QUEUED_BYTES);
     maxBacklogBytes = budget.queueLimitBytes(MAX_BACKLOG_BYTES);
     room = new Semaphore(limitBytes);
+    pacer = budget.pacer();
     this.scheduler = scheduler;
     this.handler = handler;
     this.onFailure = onFailure;
@@ -139,6 +148,10 @@ final class CommitFeed implements LogListener {
       boolean mine) {
     heardIndex.set(index);
     int bytes = payload == null ? 0 : cost(payload.length);
+    // Records on disk do not pause with the appends. In the queue they would fill the heap.
+    while (payload != null && delaysAppends()) {
+      LockSupport.parkNanos(PACER_POLL_NANOS);
+    }
     room.acquireUninterruptibly(bytes);
     Notice notice = to -> to.committed(term, index, epoch, kind, payload, mine);
     enqueue(new Queued(notice, bytes, kind == RecordKind.DATA ? payload : null));
@@ -147,6 +160,11 @@ final class CommitFeed implements LogListener {
   @Override
   public boolean hasRoom(int payloadBytes) {
     return room.availablePermits() >= cost(payloadBytes);
+  }
+
+  @Override
+  public boolean delaysAppends() {
+    return pacer.delaysWrites() && !elected && !discarded;
   }
 
   private int cost(int payloadBytes) {
@@ -178,6 +196,7 @@ final class CommitFeed implements LogListener {
   public void onElected(long term) {
     // The wait for older leases counts from this call, not from when the shard hears of it.
     long electedNanos = scheduler.nanoTime();
+    elected = true;
     put(to -> to.elected(term, electedNanos));
   }
 
@@ -188,6 +207,7 @@ final class CommitFeed implements LogListener {
 
   @Override
   public void onLeadershipLost(long term) {
+    elected = false;
     put(to -> to.leadershipLost(term));
   }
 

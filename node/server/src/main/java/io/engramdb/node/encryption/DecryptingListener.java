@@ -106,6 +106,11 @@ final class DecryptingListener implements LogListener {
   }
 
   @Override
+  public boolean delaysAppends() {
+    return next.delaysAppends();
+  }
+
+  @Override
   public long maxBacklogBytes() {
     return next.maxBacklogBytes();
   }

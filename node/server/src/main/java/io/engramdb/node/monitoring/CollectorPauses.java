@@ -7,7 +7,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -31,9 +31,9 @@ public final class CollectorPauses implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param onPause told the milliseconds of each pause, on a thread of the JVM
+   * @param onPause told of each pause, on a thread of the JVM
    */
-  public CollectorPauses(LongConsumer onPause) {
+  public CollectorPauses(Consumer<GcInfo> onPause) {
     listener = (notification, unused) -> heard(notification, onPause);
   }
 
@@ -57,12 +57,11 @@ public final class CollectorPauses implements AutoCloseable {
     }
   }
 
-  private static void heard(Notification notification, LongConsumer onPause) {
+  private static void heard(Notification notification, Consumer<GcInfo> onPause) {
     String type = GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION;
     if (notification.getType().equals(type)
         && notification.getUserData() instanceof CompositeData data) {
-      GcInfo collection = GarbageCollectionNotificationInfo.from(data).getGcInfo();
-      onPause.accept(collection.getDuration());
+      onPause.accept(GarbageCollectionNotificationInfo.from(data).getGcInfo());
     }
   }
 

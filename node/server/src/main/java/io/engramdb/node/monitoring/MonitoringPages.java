@@ -219,6 +219,10 @@ public final class MonitoringPages {
         "engram_memory_data_limit_bytes",
         "Most data that this heap holds",
         budget.currentDataLimitBytes());
+    text.counter(
+        "engram_collector_write_delays",
+        "Times that writes have waited for the garbage collector",
+        budget.pacer().delays());
     for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
       text.gauge(
           "engram_memory_used_bytes", "Memory by use", budget.usedBytes(use), "use", use.label());

@@ -1,5 +1,8 @@
 package io.engramdb.node.server;
 
+import com.sun.management.GcInfo;
+import io.engramdb.node.base.HeapPacer;
+import java.lang.management.MemoryUsage;
 import io.engramdb.node.commands.ShardServices;
 import io.engramdb.node.metrics.CommandStats;
 import io.engramdb.node.metrics.NodeMetrics;
@@ -73,7 +76,15 @@ record MonitoringAssembly(MonitoringPages pages, StallWatchdog watchdog, Collect
             storage.log()::isCurrent,
             shard.indexRebuilds()::isRunning),
         watchdog,
-        new CollectorPauses(ms -> metrics.paused(ms, System.currentTimeMillis())));
+        new CollectorPauses(pause -> paused(pause, metrics, context.budget().pacer())));
+  }
+
+  private static void paused(GcInfo pause, NodeMetrics metrics, HeapPacer pacer) {
+    metrics.paused(pause.getDuration(), System.currentTimeMillis());
+    // Another collector, chosen with ENGRAM_JAVA_OPTS, has no such pool.
+    if (pause.getMemoryUsageAfterGc().get("G1 Old Gen") instanceof MemoryUsage old) {
+      pacer.collected(old.getUsed(), Runtime.getRuntime().maxMemory());
+    }
   }
 
   void start() {
