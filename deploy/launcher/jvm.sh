@@ -190,6 +190,23 @@ select_flags() {
       add_cache_flags
       add_heap_flags "$@"
       ;;
+    endpoint)
+      # It runs beside every copy of an application, so its resident size counts most. It holds only
+      # requests in flight, and has one event loop. "auto" is meant for servers.
+      local heap=${ENGRAM_HEAP:-auto}
+      [ "$heap" != auto ] || heap=64m
+      flags+=(
+        -XX:+UseSerialGC -Xms8m "-Xmx$heap" -XX:NewSize=4m -XX:NewRatio=7
+        -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:CICompilerCount=2
+        -Dio.netty.leakDetection.level=disabled
+        -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7
+        -Dio.netty.allocator.numDirectArenas=1 -Dio.netty.allocator.numHeapArenas=1
+      )
+      if is_linux; then
+        flags+=(-XX:TrimNativeHeapInterval=10000)
+        save_native_memory
+      fi
+      ;;
     rehearse)
       add_server_flags
       add_collector_flags 256 128

@@ -143,6 +143,11 @@ public enum FeatureVersion {
     return isAtLeast(EXTENDED_TRANSACTIONS);
   }
 
+  /** Whether nodes accept the links of {@code engram endpoint}, and exchange ticket keys. */
+  public boolean supportsUntrustedLinks() {
+    return isAtLeast(EXTENDED_TRANSACTIONS);
+  }
+
   /** Whether the log names a version whose members may hold only the standard limits. */
   public boolean admitsSmallerMembers() {
     return isStored() && !supportsRaisedLimits();

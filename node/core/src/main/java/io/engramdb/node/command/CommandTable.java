@@ -4,11 +4,13 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.Invariant;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ public final class CommandTable {
   private final boolean renamed;
   private final CommandTable forClients;
 
-  private CommandTable(List<CommandSpec> all, Map<String, String> newNames) {
+  CommandTable(List<CommandSpec> all, Map<String, String> newNames) {
     this.all = all.stream().filter(spec -> !"".equals(newNames.get(first(spec).name()))).toList();
     this.topLevel = this.all.stream().filter(spec -> spec.container() == null).toList();
     this.gated =
@@ -98,6 +100,12 @@ public final class CommandTable {
   /** The table as clients and scripts know it: without what they can't call. */
   public CommandTable forClients() {
     return forClients;
+  }
+
+  /** The name by which clients call a command of {@link #topLevel}, in lower case. */
+  public String calledName(CommandSpec spec) {
+    byte[] name = names[Arrays.asList(buckets).indexOf(spec)];
+    return new String(Objects.requireNonNull(name), StandardCharsets.ISO_8859_1);
   }
 
   /** A request with the command's own name, whatever the client called it. */

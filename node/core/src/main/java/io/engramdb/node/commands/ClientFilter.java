@@ -42,6 +42,9 @@ final class ClientFilter {
   /** The values of ID, in the order of the request. */
   private long @Nullable [] ids;
 
+  /** The value of USER. */
+  private @Nullable String onlyUser;
+
   private boolean skipsAsker;
 
   /** The next word to read. */
@@ -63,7 +66,11 @@ final class ClientFilter {
   }
 
   static ClientFilter ofKill(ExecutionContext context, Args args, UserRegistry users) {
-    return new ClientFilter(context, args, users, true);
+    ClientFilter filter = new ClientFilter(context, args, users, true);
+    if (filter.onlyUser != null) {
+      users.connectionsKilled(filter.onlyUser);
+    }
+    return filter;
   }
 
   private void readCondition() {
@@ -103,7 +110,7 @@ final class ClientFilter {
           case "ADDR" -> is(client -> client.state().address, args.text(word));
           case "LADDR" -> is(client -> client.state().localAddress, args.text(word));
           case "IP" -> is(client -> host(client.state().address), args.text(word));
-          case "USER" -> is(client -> client.state().user, user());
+          case "USER" -> is(client -> client.state().user, user(negated));
           case "DB" -> is(client -> client.state().database, database());
           case "NAME" -> isNamed(client -> client.state().name);
           case "LIB-NAME" -> isNamed(client -> client.state().libraryName);
@@ -184,11 +191,12 @@ final class ClientFilter {
     return id;
   }
 
-  private String user() {
+  private String user(boolean negated) {
     String name = args.text(word);
     if (users.find(name) == null) {
       throw CommandError.err("No such user '" + name + "'");
     }
+    onlyUser = negated ? onlyUser : name;
     return name;
   }
 

@@ -33,6 +33,7 @@ public final class NodeTrust {
   private final byte[] ownKey = new byte[DIGEST_BYTES];
   private final byte[] clusterKey;
   private final String nodeId;
+  private final LoginTickets tickets;
   private final LinkedHashSet<Bytes> digests = new LinkedHashSet<>();
 
   /** Creates the state of one node; the secret is shared by all nodes, or empty. */
@@ -40,10 +41,20 @@ public final class NodeTrust {
     this.nodeId = nodeId;
     clusterKey = ("endpoint " + clusterSecret).getBytes(UTF_8);
     new SecureRandom().nextBytes(ownKey);
+    tickets = new LoginTickets(clusterKey);
+  }
+
+  /** The tickets, whose announcements are the longer messages of the same type. */
+  public LoginTickets tickets() {
+    return tickets;
   }
 
   /** Stores an announcement if it is authentic. */
   public synchronized void received(byte[] message) {
+    if (message.length > 1 + 2 * DIGEST_BYTES) {
+      tickets.received(message);
+      return;
+    }
     byte[] digest = Arrays.copyOfRange(message, 1, 1 + DIGEST_BYTES);
     if (MessageDigest.isEqual(message, signed(digest))) {
       digests.addLast(Bytes.wrap(digest));
@@ -76,7 +87,7 @@ public final class NodeTrust {
         .array();
   }
 
-  private static byte[] mac(byte[] key, byte[] content) {
+  static byte[] mac(byte[] key, byte[] content) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(new SecretKeySpec(key, ALGORITHM));

@@ -84,6 +84,11 @@ public record User(
     return false;
   }
 
+  /** Whether the permission for a command can depend on its keys. */
+  public boolean limitsKeys() {
+    return !unlimited() && !selectors.stream().allMatch(Selector::everyKey);
+  }
+
   /** Whether a selector has the rule {@code db=} or {@code resetdbs}. */
   public boolean limitsDatabases() {
     return selectors.stream().anyMatch(selector -> selector.databases() != null);

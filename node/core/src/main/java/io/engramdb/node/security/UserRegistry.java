@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ public final class UserRegistry {
   private Listener listener = (account, before, after) -> {};
   private final ImporterLogin importers = new ImporterLogin(this);
   private @Nullable AclRules rules;
+  private Consumer<String> killListener = _ -> {};
 
   /** The default user is added, open to everyone, if it is not among them. */
   public UserRegistry(Collection<User> users) {
@@ -117,6 +119,16 @@ public final class UserRegistry {
           earlier.changed(account, before, after);
           added.changed(account, before, after);
         };
+  }
+
+  /** Sets the listener for {@link #connectionsKilled}; call before the first client connects. */
+  public void onKill(Consumer<String> added) {
+    killListener = added;
+  }
+
+  /** CLIENT KILL has named a user, whose logins must not continue on other connections. */
+  public void connectionsKilled(String name) {
+    killListener.accept(name);
   }
 
   // --- changes

@@ -51,6 +51,12 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   /** Null unless every unanswered write that has run has a receipt. */
   @Nullable Promise promise;
 
+  /** The last report of an untrusted link. */
+  @Nullable LoginReport login;
+
+  /** Endpoint time of the first refusal of that link's credentials; 0 before it. */
+  long firstRefusalMs;
+
   /** Set while this link carries the question about a lost one. */
   @Nullable Recovery recovery;
 
@@ -147,7 +153,8 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   }
 
   private void preloadScripts(@Nullable CommandSpec spec, Args args) {
-    if (ScriptTexts.concerns(spec)) {
+    // Before a login, a primary accepts only short words.
+    if (ScriptTexts.concerns(spec) && dispatcher.client.state().authenticated) {
       endpoint.scripts.preload(requireNonNull(spec), args, route, link);
     }
   }
@@ -332,7 +339,11 @@ final class Backend implements Link.Listener, FrameReader.Handler {
       case RECEIPT -> requireNonNull(recovery).add(Receipt.decode(payload));
       case RECEIPTS_COMPLETE -> requireNonNull(recovery).end(Recovery.State.ANSWERED);
       case RECEIPTS_UNKNOWN -> requireNonNull(recovery).end(Recovery.State.UNKNOWN);
-      case HEARTBEAT, REPLY, PUSH -> {}
+      case LOGIN -> {
+        login = LoginReport.decode(payload);
+        owner.loginReported(this);
+      }
+      case HEARTBEAT, REPLY, PUSH, LOGIN_REQUIRED, COMMANDS, VIEW -> {}
     }
   }
 

@@ -62,10 +62,10 @@ final class Backends {
             this,
             dispatcher,
             route,
-            listener -> endpoint.primaries.connect(primary, listener, connection));
+            listener -> endpoint.host.connect(primary, listener, connection));
     backend.retryAtMs = endpoint.primaries.usableAtMs(route);
     all.add(backend);
-    endpoint.primaries.attach(backend, mirror.state);
+    endpoint.host.attach(backend, mirror);
     return backend;
   }
 
@@ -115,6 +115,7 @@ final class Backends {
       backend.follow(subscribing);
     }
     mirror.restore(backend.link, initialSettings);
+    loginReported(backend);
     assignMessages(backend);
     if (interrupted.remove(backend.route.shard())) {
       flushCache(backend);
@@ -137,7 +138,17 @@ final class Backends {
 
   void settingsChanged(Backend source, byte[] settings) {
     mirror.update(settings);
-    forward(source, Control.SETTINGS.with(settings), mirror.state.monitoring);
+    if (mirror.login != null) {
+      mirror.login.changedBy(source.pending.getFirst().operation);
+      loginReported(source);
+    }
+    forward(source, mirror.control(settings), mirror.state.monitoring);
+  }
+
+  void loginReported(Backend source) {
+    if (mirror.login != null && source.login != null) {
+      mirror.login.reported(source.login);
+    }
   }
 
   /** Passes on a login that no primary has seen. With optional TLS, sessions may exist already. */
@@ -150,7 +161,7 @@ final class Backends {
     mirror.update(settings);
     for (Backend backend : all) {
       if (backend.attached) {
-        backend.link.send(Control.SETTINGS.with(settings));
+        backend.link.send(mirror.control(settings));
       }
     }
   }
@@ -193,9 +204,7 @@ final class Backends {
     long now = endpoint.nowMs();
     for (Backend backend : all) {
       if (backend.untrusted) {
-        backend.untrusted = false;
-        endpoint.primaries.announce(backend.node);
-        endpoint.primaries.attach(backend, mirror.state);
+        endpoint.host.repeatHandshake(backend, mirror, endpoint);
       }
       boolean awaited =
           !backend.attached

@@ -1,6 +1,7 @@
 package io.engramdb.node.proxy;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClientState.ReplyMode;
 import io.engramdb.node.command.MaintenanceNotices;
@@ -15,6 +16,9 @@ final class ClientMirror {
   private static final Bytes INVALIDATIONS = Bytes.utf8("__redis__:invalidate");
 
   final ClientState state;
+
+  /** Null on a node's endpoint, whose links need no login. */
+  final @Nullable ClientLogin login;
 
   /** Whether the client needs a session on every shard. */
   boolean listens;
@@ -33,7 +37,8 @@ final class ClientMirror {
   /** Whether a request may have written to shards on which the client has not run it. */
   boolean crossedShards;
 
-  ClientMirror(ClientState state) {
+  ClientMirror(ClientState state, @Nullable ClientLogin login) {
+    this.login = login;
     this.state = state;
   }
 
@@ -42,6 +47,21 @@ final class ClientMirror {
     // Encoded again, because a primary of an earlier release drops the fields that it lacks.
     settings = ClientSettings.encode(state);
     caching &= state.tracking != null;
+    if (login != null) {
+      login.followState();
+    }
+  }
+
+  /** The id that the primaries know the client by. */
+  long clientId() {
+    return login == null ? state.id : login.clientId;
+  }
+
+  /** Returns the control that installs settings. */
+  Args control(byte[] wanted) {
+    return login == null
+        ? Control.SETTINGS.with(wanted)
+        : login.credentials.appendTo(Control.SETTINGS, wanted);
   }
 
   void update(SubscriptionChange change) {
@@ -54,6 +74,9 @@ final class ClientMirror {
 
   /** Applies the state that the endpoint owns, after a primary has accepted the command. */
   void succeeded(Operation operation) {
+    if (login != null) {
+      login.changedBy(operation);
+    }
     if (operation.policy == Policy.RESET) {
       notices = MaintenanceNotices.OFF;
     } else if (operation.spec != null && MaintenanceNotices.isChosenBy(operation.spec)) {
@@ -79,7 +102,7 @@ final class ClientMirror {
     if (settings == null) {
       update(initial);
     } else if (!Arrays.equals(settings, initial)) {
-      link.send(Control.SETTINGS.with(settings));
+      link.send(control(settings));
     }
     for (Kind kind : Kind.values()) {
       for (Bytes name : state.subscriptions.of(kind)) {

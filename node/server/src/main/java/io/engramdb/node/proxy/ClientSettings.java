@@ -8,6 +8,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.Durability;
 import io.engramdb.node.command.TrackingState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The part of a {@link ClientState} that follows a client from primary to primary. */
@@ -56,6 +57,12 @@ final class ClientSettings {
         ++at < words.count()
             ? Durability.valueOf(words.text(at))
             : client.durability.withoutAsync();
+  }
+
+  static boolean haveSameTracking(ClientState one, ClientState other) {
+    return one.tracking != null
+        && other.tracking != null
+        && Arrays.equals(encodeTracking(one.tracking), encodeTracking(other.tracking));
   }
 
   private static byte[] encodeTracking(TrackingState tracking) {

@@ -9,7 +9,7 @@ import io.engramdb.node.command.Args;
 enum Control {
   /** Opens a session: client id, client address, local address, token. */
   ATTACH,
-  /** Installs {@link ClientSettings}. */
+  /** Installs {@link ClientSettings}. On an untrusted link, {@link Credentials} follow. */
   SETTINGS,
   /** Applies a {@link SubscriptionChange}. */
   SUBSCRIPTION,
@@ -42,7 +42,16 @@ enum Control {
   /** Asks for the receipts of the client's previous link to this shard, by its {@link Promise}. */
   RECEIPTS,
   /** Acknowledges {@link Frame#PROMISE_ENDS}. */
-  PROMISE_ENDED;
+  PROMISE_ENDED,
+  /** Opens an untrusted link: protocol version, the node's id, {@link Credentials}. */
+  OPEN,
+  /** Subscribes a connection to {@link Frame#VIEW}s: protocol version, {@link Credentials}. */
+  WATCH,
+  /** Gets the reply 1 if the user may run the request in the arguments, and otherwise 0. */
+  PERMITS;
+
+  /** The version of the protocol of untrusted links. Later releases keep accepting it. */
+  static final int VERSION = 1;
 
   /** Index of the first argument. */
   static final int FIRST = 2;

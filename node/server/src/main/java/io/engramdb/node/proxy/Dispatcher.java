@@ -286,6 +286,7 @@ final class Dispatcher {
         return false;
       }
       timedOut.add(shard);
+      endpoint.timedOutRequests++;
     }
     fail(request, endpoint.primaries.unavailable(route));
     return true;
@@ -342,6 +343,7 @@ final class Dispatcher {
       client.abort();
       return;
     }
+    endpoint.recoveredLinks++;
     for (Receipt receipt : recovery.receipts.values()) {
       // At most one has settings, because such a request is a barrier.
       if (receipt.settings().length > 0) {

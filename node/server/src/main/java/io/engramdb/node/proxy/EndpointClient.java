@@ -46,6 +46,10 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   private final MemoryQueues queues;
   private final SpanWait spanWait;
 
+  /** Null on a node's endpoint. */
+  private final @Nullable ClientGate gate;
+
+
   private @Nullable Operation barrier;
 
   /** Null until the node stops. */
@@ -77,7 +81,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   EndpointClient(EndpointService endpoint, Connection connection, ClientState state) {
     this.endpoint = endpoint;
     this.connection = connection;
-    mirror = new ClientMirror(state);
+    ClientLogin login = endpoint.host.newLogin(state);
+    mirror = new ClientMirror(state, login);
+    gate = login == null ? null : new ClientGate(endpoint, login, state);
     planner = new Planner(endpoint, mirror);
     order = new ReplyOrder(connection, endpoint.pages(), this::fits);
     memory = endpoint.memory.open(connection, this::dropReplies, this::disconnect);
@@ -93,7 +99,19 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   @Override
   public void loggedIn() {
-    dispatcher.backends.shareLogin();
+    if (gate == null) {
+      dispatcher.backends.shareLogin();
+    } else {
+      gate.hasCertificate = true;
+    }
+  }
+
+  @Nullable ClientLogin login() {
+    return mirror.login;
+  }
+
+  private boolean waitsAtGate() {
+    return gate != null && gate.isWaiting();
   }
 
   @Override
@@ -116,6 +134,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
         && !dispatcher.hasUnsent()
         && !slowReader
         && !spanWait.isWaiting()
+        && !waitsAtGate()
         && order.requestBytes() < endpoint.memory.windowBytes();
   }
 
@@ -136,6 +155,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     held = !accepts();
     if (held || alreadyTaken) {
       alreadyTaken &= held;
+      return !held;
+    }
+    if (gate != null && !gate.isPassed() && stopsAtGate(gate, args)) {
       return !held;
     }
     CommandSpec spec = endpoint.resolve(args);
@@ -165,6 +187,16 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
       held = true;
     }
     return !held;
+  }
+
+  private boolean stopsAtGate(ClientGate closedGate, Args args) {
+    Verdict verdict = closedGate.ask(args);
+    held = verdict == Verdict.WAIT;
+    if (verdict == Verdict.REFUSE) {
+      answer(Operation.output(), closedGate.reply());
+      finishing = closedGate.endsConnection();
+    }
+    return verdict != Verdict.PROCEED;
   }
 
   /** Whether the next request is independent of all earlier ones. */
@@ -402,7 +434,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   private boolean holdsRequest() {
-    return wantedBytes != 0 || spanWait.isWaiting();
+    return wantedBytes != 0 || spanWait.isWaiting() || waitsAtGate();
   }
 
   private boolean waitsToStart() {
@@ -538,6 +570,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   /** Closes without answering the outstanding requests. */
   void abort() {
+    endpoint.abortedClients++;
     if (slowReader && drain == null) {
       disconnect();
     } else {

@@ -3,7 +3,6 @@ package io.engramdb.node.proxy;
 import io.engramdb.node.base.ChunkPool;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.base.MemoryBudget.Use;
-import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
@@ -12,15 +11,12 @@ import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.net.Link;
 import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.security.AclCheck;
-import io.engramdb.node.security.User;
 import io.engramdb.node.session.Connection;
 import io.engramdb.node.session.RequestHandler;
-import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.shard.ShardScheduler;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -49,12 +45,13 @@ public final class EndpointService implements SessionFactory {
   final EndpointMemory memory;
   final SpanSupport spans;
 
-  private final RelayHost.Parts parts;
-  private final CommandExecutor executor;
-  private final AclCheck acl;
-  private final boolean clusterMode;
-  private final LongSupplier timeoutMs;
-  private final Predicate<Args> configuresAllShards;
+  final EndpointHost host;
+
+  // For the metrics.
+  long recoveredLinks;
+  long abortedClients;
+  long timedOutRequests;
+
   private final Set<EndpointClient> clients = new LinkedHashSet<>();
   private final Set<EndpointClient> retrying = new LinkedHashSet<>();
   private Routes routes = new Routes(List.of());
@@ -64,7 +61,7 @@ public final class EndpointService implements SessionFactory {
   private long nextSweepMs;
 
   /**
-   * Starts the endpoint. Shard thread only.
+   * Starts the endpoint of a node. Shard thread only.
    *
    * @param broadcast sends a peer message to all other data nodes
    * @param configuresAllShards whether a CONFIG SET must run on every primary
@@ -78,19 +75,28 @@ public final class EndpointService implements SessionFactory {
       boolean clusterMode,
       LongSupplier timeoutMs,
       Predicate<String> flags) {
-    parts = host.parts;
-    spans = new SpanSupport(this, parts.shard(), flags);
-    this.clusterMode = clusterMode;
-    this.timeoutMs = timeoutMs;
-    this.configuresAllShards = configuresAllShards;
-    executor = parts.shard().executor();
-    acl = new AclCheck(parts.users());
-    primaries = new Primaries(host, dialer, broadcast, this::nowMs);
-    MemoryBudget budget = parts.shard().memory().budget();
-    memory = new EndpointMemory(budget, parts.shard().metrics(), this::nowMs, timeoutMs);
+    this(
+        new NodeEndpointHost(
+            host,
+            dialer,
+            broadcast,
+            configuresAllShards,
+            clusterMode,
+            timeoutMs,
+            flags,
+            host.parts.shard().executor(),
+            new AclCheck(host.parts.users())));
+  }
+
+  EndpointService(EndpointHost host) {
+    this.host = host;
+    spans = new SpanSupport(this);
+    primaries = new Primaries(this::nowMs);
+    MemoryBudget budget = host.budget();
+    memory = new EndpointMemory(budget, host.metrics(), this::nowMs, host::timeoutMs);
     scripts = new ScriptTexts(budget.queueLimitBytes(SCRIPT_BYTES));
     budget.track(Use.CLIENTS, scripts::heapBytes);
-    scriptReach = new ScriptReach(this, parts.shard().keyspaces().scripts());
+    scriptReach = new ScriptReach(this);
     lastTickNanos = scheduler().nanoTime();
     scheduler().schedule(this::tick, SWEEP_MS);
   }
@@ -101,7 +107,7 @@ public final class EndpointService implements SessionFactory {
       refreshRoutes();
     }
     ClientState state = new ClientState(nextId++, address, localAddress, 0);
-    state.authenticated = parts.users().isOpen();
+    state.authenticated = host.isOpen();
     EndpointClient client = new EndpointClient(this, connection, state);
     clients.add(client);
     client.advanceSoon();
@@ -128,9 +134,7 @@ public final class EndpointService implements SessionFactory {
   }
 
   private boolean refreshRoutes() {
-    ClusterView view = parts.view().get();
-    List<Route> current =
-        view.shards().stream().map(shard -> Route.of(view, shard, clusterMode)).toList();
+    List<Route> current = host.routes();
     if (current.equals(routes.all)) {
       return false;
     }
@@ -153,11 +157,11 @@ public final class EndpointService implements SessionFactory {
   }
 
   @Nullable CommandSpec resolve(Args args) {
-    return executor.resolve(args);
+    return host.resolve(args);
   }
 
   @Nullable ChunkPool chunksForNextWord(Args incomplete) {
-    return executor.chunksForNextWord(incomplete);
+    return host.chunksForNextWord(incomplete);
   }
 
   Policy policyOf(@Nullable CommandSpec spec, Args args) {
@@ -165,15 +169,7 @@ public final class EndpointService implements SessionFactory {
     if (policy != Policy.CONFIGURE) {
       return policy;
     }
-    return configuresAllShards.test(args) ? Policy.ALL_SHARDS : Policy.ANCHOR;
-  }
-
-  /** Checks with this node's copy of the users. The primaries decide in any case. */
-  boolean permits(ClientState client, CommandSpec spec, Args args) {
-    User user = parts.users().find(Objects.requireNonNullElse(client.user, User.DEFAULT_NAME));
-    return user == null
-        || user.unlimited()
-        || acl.explain(user, spec, args, client.database) == null;
+    return host.configuresAllShards(args) ? Policy.ALL_SHARDS : Policy.ANCHOR;
   }
 
   Routes routes() {
@@ -185,18 +181,18 @@ public final class EndpointService implements SessionFactory {
   }
 
   long timeoutMs() {
-    return timeoutMs.getAsLong();
+    return host.timeoutMs();
   }
 
   boolean clusterMode() {
-    return clusterMode;
+    return host.clusterMode();
   }
 
   ShardScheduler scheduler() {
-    return parts.scheduler();
+    return host.scheduler();
   }
 
   ReplyPages pages() {
-    return parts.sessions().pages();
+    return host.pages();
   }
 }

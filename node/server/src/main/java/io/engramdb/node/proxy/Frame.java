@@ -18,7 +18,7 @@ enum Frame {
   BLOCKED('B'),
   /** The session exists and takes requests. */
   ATTACHED('A'),
-  /** The token is unknown; the endpoint should announce it and ask again. */
+  /** The token is unknown, or the credentials are refused. The handshake may be repeated. */
   UNTRUSTED('U'),
   /** No unanswered request has run, and none will until {@link Control#RESUME}. */
   REFUSED('F'),
@@ -44,6 +44,14 @@ enum Frame {
   RECEIPTS_COMPLETE('Y'),
   /** The receipts of the lost link cannot be found any more. */
   RECEIPTS_UNKNOWN('Z'),
+  /** A {@link LoginReport}, on an untrusted link. */
+  LOGIN('L'),
+  /** {@link Control#WATCH} needs a login, and may be repeated. */
+  LOGIN_REQUIRED('Q'),
+  /** The {@link SidecarCommands}, once before the first view. */
+  COMMANDS('O'),
+  /** A {@link SidecarView}. */
+  VIEW('V'),
   HEARTBEAT('H');
 
   static final int HEADER_BYTES = 1 + Integer.BYTES;

@@ -8,6 +8,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class KillPlan implements Plan {
     CALLER
   }
 
-  private final long callerId;
+  private final LongSupplier callerId;
   private final boolean isOldForm;
 
   /** The request in the form with filters. */
@@ -37,7 +38,7 @@ final class KillPlan implements Plan {
   private Step step = Step.OTHERS;
   private @Nullable Request callerPart;
 
-  KillPlan(Args args, long callerId) {
+  KillPlan(Args args, LongSupplier callerId) {
     this.callerId = callerId;
     isOldForm = args.count() == WORDS_WITH_ADDRESS;
     List<byte[]> words = Words.list(args, 0);
@@ -79,7 +80,7 @@ final class KillPlan implements Plan {
       if (request.is(at - 1, "ID") && request.longOr(at, 0) > 0) {
         hasId = false;
         for (int id = at; id < request.count() && request.longOr(id, 0) > 0; id++) {
-          hasId |= request.longAt(id) == callerId;
+          hasId |= request.longAt(id) == callerId.getAsLong();
         }
       }
     }
@@ -109,7 +110,7 @@ final class KillPlan implements Plan {
       return List.of();
     }
     callerPart = new Request(operation, Request.BY_KEYS);
-    callerPart.rewritten = with(Words.list(request, 0), "ID", Long.toString(callerId));
+    callerPart.rewritten = with(Words.list(request, 0), "ID", Long.toString(callerId.getAsLong()));
     return List.of(callerPart);
   }
 

@@ -105,6 +105,9 @@ final class LinkReceipts implements ReceiptWriter {
     if (promise == null) {
       return;
     }
+    if (promise.bindTo(client)) {
+      tag = promise.tag();
+    }
     slot = Request.NO_SLOT;
     writes = false;
     logsReply = true;

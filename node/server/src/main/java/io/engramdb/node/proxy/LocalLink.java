@@ -43,7 +43,7 @@ final class LocalLink implements Link, Connection {
   }
 
   void attach(RelayHost host, ClientState state) {
-    relayed = host.attach(this, state.id, state.address, state.localAddress);
+    relayed = host.attach(this, state.id, state.address, state.localAddress, null);
     drain();
   }
 

@@ -69,7 +69,7 @@ final class Planner {
     if (spec.keys().isEmpty()
         && !endpoint.routes().unsharded
         && KillPlan.suits(spec, operation.args)) {
-      operation.plan = new KillPlan(operation.args, mirror.state.id);
+      operation.plan = new KillPlan(operation.args, mirror::clientId);
       operation.barrier = true;
     }
     if (mayLeaveShard(operation)) {
@@ -136,7 +136,7 @@ final class Planner {
   }
 
   private MultiKeyPlan bySlot(CommandSpec spec) {
-    return new MultiKeyPlan(spec, whole -> endpoint.permits(mirror.state, spec, whole.args));
+    return new MultiKeyPlan(spec, whole -> endpoint.host.permits(mirror.state, spec, whole.args));
   }
 
   /** In a further database, the transaction's shard is known before its first key. */
@@ -161,7 +161,9 @@ final class Planner {
     } else if (!KeyGroups.of(spec, operation.args).isComplete()) {
       throw CommandError.arity(spec.fullName());
     } else if (!endpoint.spans.keepsMultiKeyWhole()) {
-      operation.plan = bySlot(spec);
+      // A read that fails in one part has no other effect.
+      operation.barrier = !operation.repeatable && mirror.login != null && mirror.login.limitsKeys;
+      operation.plan = operation.barrier ? new CheckedPlan(spec) : bySlot(spec);
       operation.costBytes += splitBytes(operation);
     } else if (endpoint.spans.mayCrossShards() || !endpoint.routes().unsharded) {
       operation.plan =

@@ -2,18 +2,14 @@ package io.engramdb.node.proxy;
 
 import static java.util.Objects.requireNonNull;
 
-import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.net.Link;
-import io.engramdb.node.session.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Connects clients to primaries, and shares among them what is known about reaching each. */
+/** Shares among the clients what is known about reaching each primary. */
 final class Primaries {
   /** While a node fails, one client tries it per interval. */
   private static final long PROBE_MS = 40;
@@ -30,16 +26,10 @@ final class Primaries {
     private long usableAtMs;
   }
 
-  private final RelayHost host;
-  private final Link.Dialer dialer;
-  private final Consumer<byte[]> broadcast;
   private final LongSupplier clock;
   private final Map<Route.Node, Status> nodes = new HashMap<>();
 
-  Primaries(RelayHost host, Link.Dialer dialer, Consumer<byte[]> broadcast, LongSupplier clock) {
-    this.host = host;
-    this.dialer = dialer;
-    this.broadcast = broadcast;
+  Primaries(LongSupplier clock) {
     this.clock = clock;
   }
 
@@ -77,39 +67,17 @@ final class Primaries {
     return true;
   }
 
-  Link connect(Route.Node node, Link.Listener listener, Connection client) {
-    return node.local()
-        ? new LocalLink(listener, client, host.parts.scheduler())
-        : dialer.open(node.host(), node.port(), listener);
-  }
-
-  void attach(Backend backend, ClientState client) {
-    if (backend.link instanceof LocalLink local) {
-      local.attach(host, client);
-    } else {
-      backend.link.send(
-          Control.ATTACH.with(
-              Words.of(client.id),
-              Words.of(client.address),
-              Words.of(client.localAddress),
-              token(backend.node)));
-    }
-  }
-
-  /** Tells a node, over the log ports, to accept this endpoint's token. */
-  void announce(Route.Node node) {
+  /** Whether it is time to announce this endpoint's token to a node that has refused it. */
+  boolean mayAnnounce(Route.Node node) {
     Status status = status(node);
-    if (clock.getAsLong() >= status.nextAnnouncementMs) {
-      if (status.nextAnnouncementMs != 0) {
-        status.failure = "the primary does not trust this node; check cluster-secret-file";
-      }
-      status.nextAnnouncementMs = clock.getAsLong() + ANNOUNCE_MS;
-      broadcast.accept(host.parts.trust().announcement(node.id(), token(node)));
+    if (clock.getAsLong() < status.nextAnnouncementMs) {
+      return false;
     }
-  }
-
-  private byte[] token(Route.Node node) {
-    return host.parts.trust().tokenFor(node.id(), node.host(), node.port());
+    if (status.nextAnnouncementMs != 0) {
+      status.failure = "the primary does not trust this node; check cluster-secret-file";
+    }
+    status.nextAnnouncementMs = clock.getAsLong() + ANNOUNCE_MS;
+    return true;
   }
 
   void reached(Route.Node node) {

@@ -1,7 +1,10 @@
 package io.engramdb.node.proxy;
 
+import static java.util.Objects.requireNonNull;
+
 import io.engramdb.node.base.Sha256;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.ClientState;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +29,9 @@ final class Promise {
 
   private final String secret;
 
+  /** Known only to the primary, which takes it from the session. */
+  private String user = "";
+
   Promise(String secret, long epoch, String incarnation, long mark) {
     this.secret = secret;
     this.epoch = epoch;
@@ -33,9 +39,18 @@ final class Promise {
     this.mark = mark;
   }
 
-  /** Identifies the link in the log, without letting a reader of the log ask in its name. */
+  /** Makes the {@link #tag} that of a session's present user. Returns whether it has changed. */
+  boolean bindTo(ClientState client) {
+    boolean changes = !user.equals(client.user);
+    if (changes) {
+      user = requireNonNull(client.user);
+    }
+    return changes;
+  }
+
+  /** Identifies the link and its user in the log, without letting a reader of the log ask in its name. */
   long tag() {
-    return HexFormat.fromHexDigitsToLong(Sha256.hex(secret), 0, 2 * Long.BYTES);
+    return HexFormat.fromHexDigitsToLong(Sha256.hex(secret + user), 0, 2 * Long.BYTES);
   }
 
   byte[] encode() {

@@ -66,6 +66,7 @@ final class ReceiptLookup {
     if (applying.containsKey(session) || questions.putIfAbsent(session, promise) != null) {
       throw new IllegalStateException("a link asks for receipts twice");
     }
+    promise.bindTo(session.state());
     log.orphans.fence(promise.tag());
     if (!inLedger) {
       inLedger = true;

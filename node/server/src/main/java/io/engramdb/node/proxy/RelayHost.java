@@ -53,6 +53,10 @@ public final class RelayHost implements Relay.Handshake {
   public final EndpointScope scope;
   final ReceiptLog receiptLog;
   final ReceiptLookup lookup;
+
+  /** Whether other nodes serve untrusted links, so that this one needs the log's tail too. */
+  boolean expectsLinks;
+
   private final Map<Long, RelayedSession> attached = new HashMap<>();
 
   /**
@@ -94,20 +98,24 @@ public final class RelayHost implements Relay.Handshake {
       return true;
     }
     RelayedSession relayed =
-        attach(connection, request.longAt(Control.FIRST), address, request.text(Control.FIRST + 2));
+        attach(connection, request.longAt(Control.FIRST), address, request.text(Control.FIRST + 2), null);
     if (relayed != null) {
       socket.replaceHandler(relayed.session);
     }
     return true;
   }
 
-  private static boolean isLoopback(String address) {
+  static boolean isLoopback(String address) {
     return address.startsWith("127.") || address.startsWith("[0:0:0:0:0:0:0:1]");
   }
 
-  /** Opens a session, or sends the reason why not and returns null. */
+  /**
+   * Opens a session, or sends the reason why not and returns null.
+   *
+   * @param guard null for the link of a node
+   */
   @Nullable RelayedSession attach(
-      Connection connection, long id, String address, String localAddress) {
+      Connection connection, long id, String address, String localAddress, @Nullable LinkGuard guard) {
     RelayedSession previous = attached.get(id);
     if (previous != null) {
       previous.disconnect();
@@ -122,13 +130,27 @@ public final class RelayHost implements Relay.Handshake {
       Frame.NOT_PRIMARY.sendTo(connection);
       return null;
     }
+    if (guard != null && !guard.admits()) {
+      Frame.UNTRUSTED.sendTo(connection);
+      return null;
+    }
     Session session = parts.sessions().open(connection, id, address, localAddress);
-    RelayedSession relayed = new RelayedSession(this, session, connection);
+    if (guard != null) {
+      guard.opened(session.state());
+    }
+    RelayedSession relayed = new RelayedSession(this, session, connection, guard);
     attached.put(id, relayed);
     receiptLog.refresh();
     relayed.promiseAtOnce();
     Frame.ATTACHED.sendTo(connection, ClientSettings.encode(session.state()));
     return relayed;
+  }
+
+  void reportLogin(long id) {
+    RelayedSession relayed = attached.get(id);
+    if (relayed != null) {
+      relayed.reportLogin();
+    }
   }
 
   void detached(long id, boolean wasKilled) {
@@ -140,7 +162,7 @@ public final class RelayHost implements Relay.Handshake {
 
   private void sendHeartbeats() {
     parts.scheduler().schedule(this::sendHeartbeats, HEARTBEAT_MS);
-    receiptLog.heartbeat(!attached.isEmpty());
+    receiptLog.heartbeat(expectsLinks || !attached.isEmpty());
     List.copyOf(attached.values()).forEach(RelayedSession::sendHeartbeat);
   }
 }

@@ -10,6 +10,7 @@ import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState;
@@ -24,12 +25,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The primary's end of a link. It frames the output of a session, and fences the session at the
  * first request that belongs elsewhere, so that no later request overtakes that one.
  */
 final class RelayedSession implements Relay {
+  private static final Logger LOG = LoggerFactory.getLogger(RelayedSession.class);
   private static final long ANSWER_POLL_MS = 5;
   private static final Set<String> REDIRECTS = Set.of("MOVED", "CLUSTERDOWN");
 
@@ -40,6 +44,10 @@ final class RelayedSession implements Relay {
   private final ClientState client;
   private final SessionRestorer restorer;
   private final LinkReceipts receipts;
+
+  /** Null for the link of a node, which may act for any user. */
+  private final @Nullable LinkGuard guard;
+
   private final byte[] header = new byte[Frame.HEADER_BYTES];
 
   /** Frames that report what the running command has changed. */
@@ -59,7 +67,8 @@ final class RelayedSession implements Relay {
   private long expectedFingerprint;
   private long deadlineMs;
 
-  RelayedSession(RelayHost host, Session session, Connection connection) {
+  RelayedSession(RelayHost host, Session session, Connection connection, @Nullable LinkGuard guard) {
+    this.guard = guard;
     this.host = host;
     this.session = session;
     this.connection = connection;
@@ -84,6 +93,22 @@ final class RelayedSession implements Relay {
     if (frame != null) {
       connection.write(frame, 0, frame.length);
     }
+    byte[] login = reviewLogin();
+    if (login != null) {
+      connection.write(login, 0, login.length);
+    }
+  }
+
+  private byte @Nullable [] reviewLogin() {
+    return guard == null ? null : guard.review();
+  }
+
+  /** Sends a new ticket if one is due. Otherwise the next heartbeat tries again. */
+  void reportLogin() {
+    byte[] frame = guard != null && takesFrames() ? guard.review() : null;
+    if (frame != null) {
+      session.signal(frame);
+    }
   }
 
   private void reviewPromise() {
@@ -107,7 +132,11 @@ final class RelayedSession implements Relay {
       return true;
     }
     if (spec == null && Control.matches(args)) {
-      apply(args);
+      if (guard == null) {
+        apply(args);
+      } else {
+        applyIfAllowed(guard, args);
+      }
       changes = null;
       return true;
     }
@@ -143,13 +172,50 @@ final class RelayedSession implements Relay {
     return expectedFingerprint == Route.fingerprint(view, view.ownShard());
   }
 
+  private void applyIfAllowed(LinkGuard linkGuard, Args args) {
+    try {
+      switch (linkGuard.judge(Control.valueOf(args.text(1)), args)) {
+        case APPLY -> apply(args);
+        case SKIP -> {}
+        case END_LINK -> end(Frame.NOT_PRIMARY);
+        case KILL -> session.kill();
+      }
+    } catch (RuntimeException malformed) {
+      LOG.debug("Closing a link after a malformed control: {}", malformed.getClass().getName());
+      session.kill();
+    }
+    // Subscriptions, prefixes and watches count against the client's memory.
+    session.inputGrew();
+  }
+
+  private void install(byte[] wanted) {
+    byte[] allowed = guard == null ? wanted : permissions().restrict(wanted);
+    if (allowed == null) {
+      session.kill();
+    } else {
+      settings = allowed;
+      restorer.install(allowed);
+    }
+  }
+
+  private LinkPermissions permissions() {
+    return new LinkPermissions(host.parts, client);
+  }
+
+  private void answerPermits(Args control) {
+    if (!fenced) {
+      Args request = Words.args(Words.list(control, Control.FIRST));
+      boolean allowed = request.count() > 0 && permissions().allow(request, client.database);
+      receipts.replied(Frame.HEADER_BYTES, 0);
+      session.signal(Frame.REPLY.encode(EncodedReply.header(':', allowed ? 1 : 0)));
+    }
+  }
+
   private void apply(Args args) {
     switch (Control.valueOf(args.text(1))) {
-      case ATTACH -> throw new IllegalStateException("the session is attached already");
-      case SETTINGS -> {
-        settings = args.copy(Control.FIRST);
-        restorer.install(settings);
-      }
+      case ATTACH, OPEN, WATCH -> throw new IllegalStateException("the session is attached already");
+      case SETTINGS -> install(args.copy(Control.FIRST));
+      case PERMITS -> answerPermits(args);
       case SUBSCRIPTION -> restorer.apply(SubscriptionChange.decode(args.copy(Control.FIRST)));
       case DELIVER_PUBLISHED -> client.ignoresPublished = !Words.flag(args, Control.FIRST);
       case INVALIDATE -> restorer.invalidateCache();
@@ -241,6 +307,10 @@ final class RelayedSession implements Relay {
   }
 
   private void reportSettings() {
+    byte[] login = reviewLogin();
+    if (login != null) {
+      report(login);
+    }
     byte[] current = ClientSettings.encode(client);
     if (!Arrays.equals(current, settings)) {
       settings = current;
@@ -336,12 +406,20 @@ final class RelayedSession implements Relay {
     if (awaited && !connection.isBacklogged()) {
       Frame.HEARTBEAT.sendTo(connection);
     }
-    boolean takesFrames =
-        !ended && !demoted && !client.closeAfterReply && !connection.isBacklogged();
-    if (takesFrames && shard.state() == ShardState.LEADING && !shard.executor().isExecuting()) {
+    if (takesFrames()) {
       reviewPromise();
       receipts.heartbeat();
+      reportLogin();
     }
+  }
+
+  private boolean takesFrames() {
+    return !ended
+        && !demoted
+        && !client.closeAfterReply
+        && !connection.isBacklogged()
+        && shard.state() == ShardState.LEADING
+        && !shard.executor().isExecuting();
   }
 
   void disconnect() {
@@ -353,6 +431,10 @@ final class RelayedSession implements Relay {
   public void closed(boolean byServer) {
     receipts.close();
     host.lookup.forget(session);
-    host.detached(client.id, byServer && !demoted && policy != Policy.QUIT);
+    boolean killed = byServer && !demoted && policy != Policy.QUIT;
+    host.detached(client.id, killed);
+    if (guard != null) {
+      guard.closed(killed);
+    }
   }
 }

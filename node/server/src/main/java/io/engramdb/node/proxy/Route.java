@@ -41,6 +41,10 @@ record Route(String shard, SlotSet slots, @Nullable Node primary, long epoch, lo
     return (Long.rotateLeft(hash, 31) ^ value) * 0x9e3779b97f4a7c15L;
   }
 
+  Route withPrimary(@Nullable Node node) {
+    return new Route(shard, slots, node, epoch, fingerprint);
+  }
+
   boolean isLive() {
     return primary != null;
   }

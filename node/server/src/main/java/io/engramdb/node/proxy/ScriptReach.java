@@ -4,7 +4,6 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.engine.StoredScripts;
 import io.engramdb.node.script.DeclaredKeysProof;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,13 +24,11 @@ final class ScriptReach {
   private record Name(boolean isHash, Bytes word, boolean hasTags) {}
 
   private final EndpointService endpoint;
-  private final StoredScripts stored;
   private final Map<Name, Boolean> proven = new HashMap<>();
   private long cachedBytes;
 
-  ScriptReach(EndpointService endpoint, StoredScripts stored) {
+  ScriptReach(EndpointService endpoint) {
     this.endpoint = endpoint;
-    this.stored = stored;
   }
 
   boolean mayUseAnyKey(CommandSpec spec, Args args) {
@@ -73,6 +70,6 @@ final class ScriptReach {
 
   private @Nullable Bytes sourceOf(Bytes hash) {
     Bytes source = endpoint.scripts.find(hash.toString());
-    return source != null ? source : stored.all().get(hash);
+    return source != null ? source : endpoint.host.storedScript(hash);
   }
 }

@@ -25,6 +25,7 @@ final class SessionRestorer {
   private final MessageHub hub;
   private final Session session;
   private final ClientState client;
+  private boolean invalidating;
 
   SessionRestorer(RelayHost.Parts parts, Session session) {
     this.parts = parts;
@@ -78,14 +79,18 @@ final class SessionRestorer {
 
   /** Sends the invalidation once the receiving client has reconnected too. */
   void invalidateCache() {
-    pollRedirect(REDIRECT_POLLS);
+    if (!invalidating) {
+      pollRedirect(REDIRECT_POLLS);
+    }
   }
 
   private void pollRedirect(int pollsLeft) {
+    invalidating = true;
     parts
         .scheduler()
         .schedule(
             () -> {
+              invalidating = false;
               if (client.tracking == null) {
                 return;
               }

@@ -3,18 +3,13 @@ package io.engramdb.node.proxy;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeyGroups;
-import io.engramdb.node.command.SpanningPort;
-import io.engramdb.node.shard.Shard;
-import io.engramdb.node.shard.ShardState;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What the endpoint knows about transactions across shards. It reads the feature version and the
- * parameters from its own member, which may still be loading them while other nodes serve.
+ * What the endpoint knows about transactions across shards. On a node, it reads the feature version
+ * and the parameters from its own member, which may still be loading them while other nodes serve.
  */
 @NullMarked
 final class SpanSupport {
@@ -25,24 +20,21 @@ final class SpanSupport {
   private static final String STRICT = "atomic-multi-key-strict";
 
   private final EndpointService endpoint;
-  private final Shard shard;
-  private final Predicate<String> flags;
+  private final EndpointHost host;
 
-  SpanSupport(EndpointService endpoint, Shard shard, Predicate<String> flags) {
+  SpanSupport(EndpointService endpoint) {
     this.endpoint = endpoint;
-    this.shard = shard;
-    this.flags = flags;
+    host = endpoint.host;
   }
 
   /** Whether requests may span shards. Only then do all primaries know the controls for that. */
   boolean isAvailable() {
-    SpanningPort port = shard.services().spanning();
-    return endpoint.clusterMode() && port != null && port.isAvailable();
+    return endpoint.clusterMode() && host.runsTransactionsAcrossShards();
   }
 
   /** Whether a transaction may also list the keys of all shards. */
   boolean isExtended() {
-    return isAvailable() && shard.keyspaces().features().current().supportsExtendedTransactions();
+    return isAvailable() && host.supportsExtendedTransactions();
   }
 
   /** Whether it is too early to refuse a transaction for its slots. */
@@ -62,12 +54,12 @@ final class SpanSupport {
 
   /** Whether MGET, MSET and their kin go to one primary whole instead of being split. */
   boolean keepsMultiKeyWhole() {
-    return isOutdated() || (flags.test(ATOMIC) && isAvailable()) || forbidsSplitting();
+    return isOutdated() || (host.flag(ATOMIC) && isAvailable()) || forbidsSplitting();
   }
 
   /** Whether such a command fails if it cannot be atomic. A region can only split it. */
   boolean forbidsSplitting() {
-    return flags.test(ATOMIC) && flags.test(STRICT) && !shard.recordsOperations();
+    return host.flag(ATOMIC) && host.flag(STRICT) && !host.isRegion();
   }
 
   /**
@@ -76,7 +68,7 @@ final class SpanSupport {
    */
   int coordinatorSlot(CommandSpec spec, Args args) {
     KeyGroups groups = KeyGroups.of(spec, args);
-    SlotSet own = spec.onlyReads() ? shard.keyspaces().ownedSlots() : SlotSet.NONE;
+    SlotSet own = spec.onlyReads() ? host.ownSlots() : SlotSet.NONE;
     for (int key = 0; key < groups.count() && !own.isEmpty(); key++) {
       int slot = SlotHash.slotOf(args, groups.first() + key * groups.step());
       if (own.contains(slot)) {
@@ -87,10 +79,6 @@ final class SpanSupport {
   }
 
   private boolean isOutdated() {
-    CatalogPort catalog = shard.services().catalog();
-    return endpoint.clusterMode()
-        && (shard.state() == ShardState.LOADING
-            || shard.state() == ShardState.CATCHING_UP
-            || (catalog != null && (catalog.awaitsFirstCopy() || catalog.awaitsFeatureVersion())));
+    return endpoint.clusterMode() && host.isLoading();
   }
 }

@@ -7,6 +7,8 @@ import io.engramdb.node.command.Numbers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Converts between values, lists of byte strings and frame payloads. */
 final class Words {
@@ -47,11 +49,25 @@ final class Words {
     return out.array();
   }
 
+  static byte[] packTexts(Stream<String> texts) {
+    return pack(texts.map(Words::of).toList());
+  }
+
+  static List<String> unpackTexts(byte[] payload) {
+    return list(unpack(payload), 0).stream().map(Replies::text).toList();
+  }
+
+  /** Unpacks a list whose words are packed lists. */
+  static List<Args> unpackLists(byte[] payload) {
+    return list(unpack(payload), 0).stream().map(Words::unpack).toList();
+  }
+
   static Args unpack(byte[] payload) {
     Args words = new Args();
     words.reset(payload);
     for (ByteBuffer in = ByteBuffer.wrap(payload); in.hasRemaining(); ) {
       int length = in.getInt();
+      Objects.checkFromIndexSize(in.position(), length, payload.length);
       words.add(in.position(), length);
       in.position(in.position() + length);
     }

@@ -6,6 +6,7 @@ import io.engramdb.node.net.RespServer;
 import io.engramdb.node.proxy.EndpointService;
 import io.engramdb.node.proxy.ReceiptLog;
 import io.engramdb.node.proxy.RelayHost;
+import io.engramdb.node.proxy.UntrustedLinks;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.Workers;
 import io.netty.channel.EventLoop;
@@ -48,7 +49,19 @@ record EndpointAssembly(RelayHost host, @Nullable EndpointService sessions) {
                     scan -> Workers.SYSTEM.start("receipts", scan),
                     () -> configuration.flag("endpoint-receipts"),
                     configuration.number("endpoint-port") != 0 && !context.isSnapshotter())));
-    clients.sessions().onHandshake(host);
+    UntrustedLinks untrusted =
+        new UntrustedLinks(
+            host,
+            new UntrustedLinks.Parts(
+                message -> broadcast(storage, peers, message),
+                configuration::text,
+                new SharedParameters(configuration)::byName));
+    clients
+        .sessions()
+        .onHandshake(
+            (connection, peer, request) ->
+                host.accepts(connection, peer, request)
+                    || untrusted.accepts(connection, peer, request));
     MemberNames names = new MemberNames(() -> storage.members().now().members(), peers.news());
     context.tasks().add(names::refresh);
     if (configuration.number("endpoint-port") == 0 || context.isSnapshotter()) {

@@ -3,6 +3,8 @@ package io.engramdb.node.server;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.config.Parameter;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,5 +27,17 @@ record SharedParameters(Configuration configuration) {
       neededEverywhere |= !parameter.clusterWide();
     }
     return neededEverywhere;
+  }
+
+  /** For each name that identifies no node, whether every primary needs the request. */
+  Map<String, Boolean> byName() {
+    Map<String, Boolean> all = new HashMap<>();
+    for (String name : configuration.table().names()) {
+      Parameter parameter = configuration.table().find(name);
+      if (parameter != null && !IDENTIFIES_NODE.matcher(parameter.name()).find()) {
+        all.put(name, !parameter.clusterWide());
+      }
+    }
+    return all;
   }
 }

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,10 @@ public final class TestCluster implements AutoCloseable {
   /** The heap of the nodes that start from now on. */
   long heapBytes;
 
+  /** Whether {@link #endpoint} leads to {@code engram endpoint} instead of the node's own. */
+  boolean usesSidecars = Boolean.getBoolean("endpoint.sidecars");
+
+  private final Map<Integer, TestSidecar> sidecars = new HashMap<>();
   private final Path root;
   private final List<TestNode> nodes = new ArrayList<>();
   private final List<RespSocket> sockets = Collections.synchronizedList(new ArrayList<>());
@@ -190,7 +196,17 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public RespSocket endpoint(int node) throws IOException {
-    return connect(endpointPort(node));
+    return connect(usesSidecars ? sidecarPort(node) : endpointPort(node));
+  }
+
+  /** Starts {@code engram endpoint} in this JVM, once for each node that is its only seed. */
+  synchronized int sidecarPort(int seed) throws IOException {
+    TestSidecar sidecar = sidecars.get(seed);
+    if (sidecar == null) {
+      sidecar = new TestSidecar(node(seed).port, heapBytes);
+      sidecars.put(seed, sidecar);
+    }
+    return sidecar.port;
   }
 
   public RespSocket direct(int node) throws IOException {
@@ -213,6 +229,7 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     disconnectClients();
+    sidecars.values().forEach(TestSidecar::close);
     nodes.parallelStream().forEach(TestNode::stop);
     nodes.forEach(TestNode::checkNoUnexpectedFailure);
   }

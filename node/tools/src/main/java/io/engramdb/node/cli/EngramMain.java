@@ -51,6 +51,7 @@ public final class EngramMain implements Runnable {
           LogVoterCommand.class,
           SnapshotterCommand.class,
           HostCommand.class,
+          EndpointCommand.class,
           LogCommand.class,
           RdbCommand.class,
           SnapshotCommand.class,
@@ -117,6 +118,7 @@ public final class EngramMain implements Runnable {
       case LogVoterCommand.NAME -> commandLine.addSubcommand(new LogVoterCommand());
       case SnapshotterCommand.NAME -> commandLine.addSubcommand(new SnapshotterCommand());
       case HostCommand.NAME -> commandLine.addSubcommand(new HostCommand());
+      case EndpointCommand.NAME -> commandLine.addSubcommand(new EndpointCommand());
       case RdbCommand.NAME -> commandLine.addSubcommand(new RdbCommand());
       case SnapshotCommand.NAME -> commandLine.addSubcommand(new SnapshotCommand());
       case ImportCommand.NAME -> commandLine.addSubcommand(new ImportCommand());

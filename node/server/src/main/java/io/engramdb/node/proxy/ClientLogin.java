@@ -1,0 +1,61 @@
+package io.engramdb.node.proxy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.engramdb.node.base.Bytes;
+import io.engramdb.node.command.ClientState;
+import org.jspecify.annotations.NullMarked;
+
+/** The login of one client of {@code engram endpoint}, which each of its links must prove again. */
+@NullMarked
+final class ClientLogin {
+  final SidecarHost host;
+  Credentials credentials = Credentials.anonymous();
+
+  /** 0 until a primary has issued it. */
+  long clientId;
+
+  /** See {@link LoginReport#limitsKeys}. */
+  boolean limitsKeys = true;
+
+  /** Whether the client has sent AUTH, or HELLO with a login. */
+  boolean isExplicit;
+
+  private final ClientState state;
+
+  ClientLogin(SidecarHost host, ClientState state) {
+    this.host = host;
+    this.state = state;
+  }
+
+  /** Drops what belongs to the previous user, after the client's settings have changed. */
+  void followState() {
+    String user = state.authenticated ? requireNonNull(state.user) : "";
+    if (!user.equals(credentials.user())) {
+      credentials = new Credentials(credentials.secret(), user, Bytes.EMPTY, Bytes.EMPTY);
+      limitsKeys = true;
+    }
+  }
+
+  /** Keeps the password of a request that a primary has accepted. */
+  void changedBy(Operation operation) {
+    Credentials next =
+        operation.spec == null ? null : credentials.after(operation.spec.fullName(), operation.args);
+    if (next != null && next.user().equals(credentials.user())) {
+      credentials = next;
+      isExplicit = true;
+      host.watcher.remember(this);
+    }
+  }
+
+  /** Another shard may still report on the previous user. */
+  void reported(LoginReport report) {
+    clientId = report.clientId();
+    if (report.user().equals(state.user)) {
+      limitsKeys = report.limitsKeys();
+      if (report.ticket().length() > 0) {
+        credentials = credentials.withTicket(report.ticket());
+      }
+    }
+  }
+}
