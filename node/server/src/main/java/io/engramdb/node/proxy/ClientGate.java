@@ -19,6 +19,8 @@ final class ClientGate {
   private static final long REFUSAL_WAIT_MS = 2000;
 
   private static final byte[] OK = Words.of("+OK\r\n");
+  private static final byte[] OUT_OF_MEMORY =
+      Words.of("-OOM the request does not fit into engram endpoint; raise its ENGRAM_HEAP\r\n");
   private static final byte[] WRONG_PASSWORD =
       Words.of("-WRONGPASS invalid username-password pair or user is disabled.\r\n");
   private static final byte[] CERTIFICATE_LOGIN =
@@ -46,6 +48,11 @@ final class ClientGate {
     this.login = login;
     this.client = client;
     watcher = login.host.watcher;
+  }
+
+  /** Encodes an error of the process itself, whose memory is not the cluster's. */
+  static byte[] explain(CommandError error) {
+    return error.code().equals(CommandError.OOM.code()) ? OUT_OF_MEMORY : EncodedReply.error(error);
   }
 
   /** Whether no further request needs to ask. */
@@ -98,7 +105,7 @@ final class ClientGate {
         return refuse(
             hasCertificate ? CERTIFICATE_LOGIN : EncodedReply.error(CommandError.NO_AUTH), false);
       }
-      offer = watcher.offer(credentials);
+      offer = watcher.takesOffers() ? watcher.offer(credentials) : null;
     }
     if (waitingSinceMs == 0 || !isOverdue()) {
       return Verdict.WAIT;
@@ -118,7 +125,7 @@ final class ClientGate {
     return waitingSinceMs != 0
         && !isClusterKnown()
         && !isOverdue()
-        && (offer == null ? !watcher.needsLogin() : !offer.refused);
+        && (offer == null ? !(watcher.needsLogin() && watcher.takesOffers()) : !offer.refused);
   }
 
   private Verdict refuse(byte[] answer, boolean ends) {

@@ -109,9 +109,13 @@ final class ClusterWatcher {
     return "engram endpoint has not reached the cluster: " + failure;
   }
 
-  /** Returns null if too many wait. */
-  @Nullable Offer offer(Credentials credentials) {
-    return offers.size() < MAX_OFFERS && offers.add(new Offer(credentials)) ? offers.getLast() : null;
+  boolean takesOffers() {
+    return offers.size() < MAX_OFFERS;
+  }
+
+  Offer offer(Credentials credentials) {
+    offers.add(new Offer(credentials));
+    return offers.getLast();
   }
 
   void remember(ClientLogin login) {

@@ -311,7 +311,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   public void skipped(Args name, CommandError error) {
     planner.rejected(endpoint.resolve(name), error);
     if (!finishing && !mirror.state.silencesReply()) {
-      answer(Operation.output(), EncodedReply.error(error));
+      answer(Operation.output(), gate == null ? EncodedReply.error(error) : ClientGate.explain(error));
     }
   }
 

@@ -8,6 +8,7 @@ import io.engramdb.node.cluster.ClusterView;
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.Args;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -110,7 +111,7 @@ record SidecarView(Map<String, String> facts, List<Route> routes, List<Route.Nod
     return new SidecarView(facts, merged, nodes);
   }
 
-  /** Keeps the shards that a starting node has not discovered yet, and orders all by their ids. */
+  /** Keeps the shards that a starting node has not discovered yet, and puts the anchor first. */
   SidecarView following(SidecarView earlier) {
     Map<String, Route> byShard = new TreeMap<>();
     Set<Route.Node> known = new LinkedHashSet<>(nodes);
@@ -119,7 +120,13 @@ record SidecarView(Map<String, String> facts, List<Route> routes, List<Route.Nod
       known.addAll(earlier.nodes);
     }
     routes.forEach(route -> byShard.put(route.shard(), route));
-    return new SidecarView(facts, List.copyOf(byShard.values()), List.copyOf(known));
+    List<Route> ordered =
+        byShard.values().stream().sorted(Comparator.comparingInt(SidecarView::firstSlot)).toList();
+    return new SidecarView(facts, ordered, List.copyOf(known));
+  }
+
+  private static int firstSlot(Route route) {
+    return route.slots().isEmpty() ? SlotSet.COUNT : route.slots().ranges().getFirst().first();
   }
 
   byte[] encode() {

@@ -111,8 +111,14 @@ final class WatchLink implements Link.Listener, FrameReader.Handler {
     if (state != State.ENDED) {
       state = State.ENDED;
       reader.stop();
-      watcher.ended(this, reason);
+      watcher.ended(this, isLikeTlsPort(reason) ? "it closes the connection; check --tls and --cert" : reason);
     }
+  }
+
+  /** A TLS port answers plain text, or a missing certificate, with an alert or a close. */
+  private boolean isLikeTlsPort(String reason) {
+    boolean hasAnswered = wantsLogin || commands.sizeBytes > SidecarCommands.NONE.sizeBytes;
+    return !hasAnswered && (reason.equals("the connection was closed") || reason.startsWith("\25"));
   }
 
   /** Releases the connection of a link that has ended. */

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** One shard without cluster mode, through the endpoint of its primary and of a replica. */
+/** One shard without cluster mode, through the endpoints of its primary, of a replica and of a separate process. */
 @NullMarked
 @ParameterizedClass
-@ValueSource(ints = {0, 1})
+@CsvSource({"0, false", "1, false", "1, true"})
 @SharedFixture
 @Tag("cluster")
 class EndpointTest {
@@ -46,7 +46,8 @@ class EndpointTest {
   /** Connected to the endpoint of another node. */
   private final RespSocket other;
 
-  EndpointTest(int hops) throws Exception {
+  EndpointTest(int hops, boolean sidecar) throws Exception {
+    cluster.usesSidecars = sidecar;
     primary = cluster.primary();
     node = (primary + hops) % SHARD.size();
     client = cluster.endpoint(node);

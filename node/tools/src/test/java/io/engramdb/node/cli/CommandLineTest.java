@@ -62,6 +62,22 @@ class CommandLineTest {
     assertFalse(Files.exists(directory));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--port 7000, --cluster",
+    "--cluster db1, HOST:PORT",
+    "--cluster db1:1 --port 0, --port",
+    "--cluster db1:1 --port 7 --metrics-port 7, must differ",
+    "--cluster db1:1 --maxclients 0, --maxclients",
+    "--cluster db1:1 --bind=, empty address",
+    "--cluster db1:1 --key k, needs --cert",
+    "--cluster db1:1 --tls-ca-cert-file c, needs --tls-cert-file",
+    "--cluster db1:1 --cacert missing.crt, cannot read missing.crt"
+  })
+  void aWrongFlagOfTheEndpointIsOneLine(String flags, String expected) {
+    assertOneLine(CommandRun.of(("endpoint " + flags).split(" ", -1)), ExitCode.USAGE, expected);
+  }
+
   @Test
   void anUnknownCommandIsOneLine() {
     assertOneLine(CommandRun.of("upp"), ExitCode.USAGE, "no command 'upp'");
