@@ -9,8 +9,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of the command table that an endpoint needs. An endpoint outside the cluster gets them
- * from a node, so that it also routes the commands of later releases.
+ * The columns of the command table that an endpoint needs. An endpoint outside the cluster gets
+ * them from a node, so that it also routes the commands of later releases.
  *
  * @param fullName a subcommand's row follows that of its container
  * @param mayUseUnnamedKeys whether some requests depend on keys that they do not name

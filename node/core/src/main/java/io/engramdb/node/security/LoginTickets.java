@@ -102,7 +102,10 @@ public final class LoginTickets {
             user.name(),
             Boolean.toString(user.enabled()),
             Boolean.toString(user.anyPassword()),
-            user.passwords().stream().map(PasswordHash::hex).sorted().collect(Collectors.joining()));
+            user.passwords().stream()
+                .map(PasswordHash::hex)
+                .sorted()
+                .collect(Collectors.joining()));
     return NodeTrust.mac(key, content.getBytes(ISO_8859_1));
   }
 

@@ -26,7 +26,9 @@ public final class SidecarPages {
 
   /** The status is read on the event loop. */
   public SidecarPages(
-      Executor loop, Supplier<SidecarStatus> status, Supplier<@Nullable Instant> certificateExpiry) {
+      Executor loop,
+      Supplier<SidecarStatus> status,
+      Supplier<@Nullable Instant> certificateExpiry) {
     this.loop = loop;
     this.status = status;
     this.certificateExpiry = certificateExpiry;
@@ -62,21 +64,37 @@ public final class SidecarPages {
 
   private Page metrics(SidecarStatus now) {
     MetricsText text = new MetricsText();
-    text.flag(PREFIX + "ready", "Whether the readiness check passes.", !stopping && now.problem() == null);
+    text.flag(
+        PREFIX + "ready",
+        "Whether the readiness check passes.",
+        !stopping && now.problem() == null);
     text.gauge(PREFIX + "watched_nodes", "Nodes that report the topology.", now.watchedNodes());
     text.gauge(PREFIX + "shards", "Known shards.", now.shards());
-    text.gauge(PREFIX + "shards_without_primary", "Shards without a known primary.", now.shardsWithoutPrimary());
+    text.gauge(
+        PREFIX + "shards_without_primary",
+        "Shards without a known primary.",
+        now.shardsWithoutPrimary());
     text.gauge(PREFIX + "clients", "Connected clients.", now.clients());
-    text.gauge(PREFIX + "buffer_bytes", "Heap in use for requests and replies.", (double) now.bufferBytes());
-    text.gauge(PREFIX + "buffer_limit_bytes", "Heap available for them.", (double) now.bufferLimitBytes());
+    text.gauge(
+        PREFIX + "buffer_bytes",
+        "Heap in use for requests and replies.",
+        (double) now.bufferBytes());
+    text.gauge(
+        PREFIX + "buffer_limit_bytes", "Heap available for them.", (double) now.bufferLimitBytes());
     count(text, "connections_received", "Accepted connections.", now.connectionsReceived());
-    count(text, "connections_rejected", "Connections refused by a limit.", now.connectionsRejected());
+    count(
+        text, "connections_rejected", "Connections refused by a limit.", now.connectionsRejected());
     count(text, "input_bytes", "Bytes received from clients.", now.inputBytes());
     count(text, "output_bytes", "Bytes sent to clients.", now.outputBytes());
     count(text, "recovered_links", "Lost links settled by receipts.", now.recoveredLinks());
-    count(text, "aborted_clients", "Clients closed without their replies, or killed.", now.abortedClients());
+    count(
+        text,
+        "aborted_clients",
+        "Clients closed without their replies, or killed.",
+        now.abortedClients());
     count(text, "evicted_clients", "Clients closed for lack of memory.", now.evictedClients());
-    count(text, "timed_out_requests", "Requests answered with CLUSTERDOWN.", now.timedOutRequests());
+    count(
+        text, "timed_out_requests", "Requests answered with CLUSTERDOWN.", now.timedOutRequests());
     Instant expiry = certificateExpiry.get();
     if (expiry != null) {
       text.gauge(

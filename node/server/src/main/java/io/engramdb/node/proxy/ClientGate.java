@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a client of {@code engram endpoint} until the cluster is known, and then applies the rules
- * that a node applies to a new connection. If no node reports without a login, this client's is used.
+ * that a node applies to a new connection. If no node reports without a login, this client's is
+ * used.
  */
 @NullMarked
 final class ClientGate {

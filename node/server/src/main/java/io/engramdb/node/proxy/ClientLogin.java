@@ -40,7 +40,9 @@ final class ClientLogin {
   /** Keeps the password of a request that a primary has accepted. */
   void changedBy(Operation operation) {
     Credentials next =
-        operation.spec == null ? null : credentials.after(operation.spec.fullName(), operation.args);
+        operation.spec == null
+            ? null
+            : credentials.after(operation.spec.fullName(), operation.args);
     if (next != null && next.user().equals(credentials.user())) {
       credentials = next;
       isExplicit = true;

@@ -160,7 +160,9 @@ final class ClusterWatcher {
     }
   }
 
-  /** The seeds count only while no node reports, because one may be another name of a known node. */
+  /**
+   * The seeds count only while no node reports, because one may be another name of a known node.
+   */
   private Optional<Route.Node> nextAddress() {
     List<Route.Node> candidates = new ArrayList<>(view.nodes());
     if (liveLinks() == 0) {

@@ -54,7 +54,10 @@ record Credentials(Bytes secret, String user, Bytes ticket, Bytes password) {
     // A handshake cannot carry a longer one.
     boolean fits = request.length(word) <= RespLimits.MAX_BULK_BYTES_BEFORE_LOGIN;
     return new Credentials(
-        secret, name, name.equals(user) ? ticket : Bytes.EMPTY, fits ? request.bytes(word) : Bytes.EMPTY);
+        secret,
+        name,
+        name.equals(user) ? ticket : Bytes.EMPTY,
+        fits ? request.bytes(word) : Bytes.EMPTY);
   }
 
   Credentials withTicket(Bytes newTicket) {
@@ -63,7 +66,8 @@ record Credentials(Bytes secret, String user, Bytes ticket, Bytes password) {
 
   /** Returns a control with these arguments, followed by the credentials. */
   Args appendTo(Control control, byte[]... arguments) {
-    Stream<byte[]> own = Stream.of(secret.array(), Words.of(user), ticket.array(), password.array());
+    Stream<byte[]> own =
+        Stream.of(secret.array(), Words.of(user), ticket.array(), password.array());
     return control.with(Stream.concat(Stream.of(arguments), own).toArray(byte[][]::new));
   }
 

@@ -49,7 +49,6 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   /** Null on a node's endpoint. */
   private final @Nullable ClientGate gate;
 
-
   private @Nullable Operation barrier;
 
   /** Null until the node stops. */
@@ -311,7 +310,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   public void skipped(Args name, CommandError error) {
     planner.rejected(endpoint.resolve(name), error);
     if (!finishing && !mirror.state.silencesReply()) {
-      answer(Operation.output(), gate == null ? EncodedReply.error(error) : ClientGate.explain(error));
+      answer(
+          Operation.output(), gate == null ? EncodedReply.error(error) : ClientGate.explain(error));
     }
   }
 

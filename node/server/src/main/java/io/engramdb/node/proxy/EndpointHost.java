@@ -65,7 +65,9 @@ interface EndpointHost {
   /** False if the user is known to lack the permission. The primaries decide in any case. */
   boolean permits(ClientState client, CommandSpec spec, Args args);
 
-  /** Returns what carries a new client's login to the primaries; null if they trust this process. */
+  /**
+   * Returns what carries a new client's login to the primaries; null if they trust this process.
+   */
   @Nullable ClientLogin newLogin(ClientState client);
 
   Link connect(Route.Node node, Link.Listener listener, Connection client);
@@ -73,6 +75,8 @@ interface EndpointHost {
   /** Sends the handshake of a new link. */
   void attach(Backend backend, ClientMirror client);
 
-  /** Called at each tick after {@link Frame#UNTRUSTED}, until it clears {@link Backend#untrusted}. */
+  /**
+   * Called at each tick after {@link Frame#UNTRUSTED}, until it clears {@link Backend#untrusted}.
+   */
   void repeatHandshake(Backend backend, ClientMirror client, EndpointService endpoint);
 }

@@ -21,7 +21,9 @@ record LinkPermissions(RelayHost.Parts parts, ClientState client) {
     return allow(Args.of(words), client.database);
   }
 
-  /** A renamed command counts as forbidden, because the link has not shown that it knows the name. */
+  /**
+   * A renamed command counts as forbidden, because the link has not shown that it knows the name.
+   */
   boolean allow(Args request, int database) {
     CommandSpec spec = parts.shard().executor().resolve(request);
     if (spec == null || !spec.acceptsWords(request.count()) || parts.users().needsLogin(client)) {

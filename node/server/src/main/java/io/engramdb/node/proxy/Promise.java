@@ -48,7 +48,10 @@ final class Promise {
     return changes;
   }
 
-  /** Identifies the link and its user in the log, without letting a reader of the log ask in its name. */
+  /**
+   * Identifies the link and its user in the log, without letting a reader of the log ask in its
+   * name.
+   */
   long tag() {
     return HexFormat.fromHexDigitsToLong(Sha256.hex(secret + user), 0, 2 * Long.BYTES);
   }

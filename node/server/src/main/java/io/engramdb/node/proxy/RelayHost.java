@@ -98,7 +98,12 @@ public final class RelayHost implements Relay.Handshake {
       return true;
     }
     RelayedSession relayed =
-        attach(connection, request.longAt(Control.FIRST), address, request.text(Control.FIRST + 2), null);
+        attach(
+            connection,
+            request.longAt(Control.FIRST),
+            address,
+            request.text(Control.FIRST + 2),
+            null);
     if (relayed != null) {
       socket.replaceHandler(relayed.session);
     }
@@ -115,7 +120,11 @@ public final class RelayHost implements Relay.Handshake {
    * @param guard null for the link of a node
    */
   @Nullable RelayedSession attach(
-      Connection connection, long id, String address, String localAddress, @Nullable LinkGuard guard) {
+      Connection connection,
+      long id,
+      String address,
+      String localAddress,
+      @Nullable LinkGuard guard) {
     RelayedSession previous = attached.get(id);
     if (previous != null) {
       previous.disconnect();

@@ -67,7 +67,8 @@ final class RelayedSession implements Relay {
   private long expectedFingerprint;
   private long deadlineMs;
 
-  RelayedSession(RelayHost host, Session session, Connection connection, @Nullable LinkGuard guard) {
+  RelayedSession(
+      RelayHost host, Session session, Connection connection, @Nullable LinkGuard guard) {
     this.guard = guard;
     this.host = host;
     this.session = session;
@@ -213,7 +214,8 @@ final class RelayedSession implements Relay {
 
   private void apply(Args args) {
     switch (Control.valueOf(args.text(1))) {
-      case ATTACH, OPEN, WATCH -> throw new IllegalStateException("the session is attached already");
+      case ATTACH, OPEN, WATCH ->
+          throw new IllegalStateException("the session is attached already");
       case SETTINGS -> install(args.copy(Control.FIRST));
       case PERMITS -> answerPermits(args);
       case SUBSCRIPTION -> restorer.apply(SubscriptionChange.decode(args.copy(Control.FIRST)));

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class SidecarCommands {
   /** Before the first node has answered. */
-  static final SidecarCommands NONE = new SidecarCommands(encode(RoutingRow.table(List.of()), Map.of()));
+  static final SidecarCommands NONE =
+      new SidecarCommands(encode(RoutingRow.table(List.of()), Map.of()));
 
   /** The size of the encoding, which grows from release to release. */
   final int sizeBytes;
@@ -123,7 +124,8 @@ final class SidecarCommands {
     Optional<DatabaseUse> databaseUse = constant(DatabaseUse.class, words.text(9));
     Routing routing =
         policy.isPresent() && merge.isPresent() && databaseUse.isPresent()
-            ? new Routing(policy.get(), merge.get(), Words.flag(words, 8), _ -> 0, /* showsKey= */ false)
+            ? new Routing(
+                policy.get(), merge.get(), Words.flag(words, 8), _ -> 0, /* showsKey= */ false)
             : Routing.of(Routing.Policy.HIDDEN);
     return new RoutingRow(
         words.text(0),

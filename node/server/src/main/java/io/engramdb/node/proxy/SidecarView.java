@@ -67,7 +67,8 @@ record SidecarView(Map<String, String> facts, List<Route> routes, List<Route.Nod
   }
 
   private static Route.Node announced(ClusterView view, ClusterNode node) {
-    boolean byName = view.endpoints() == ClusterView.Endpoints.HOSTNAME && !node.hostname().isEmpty();
+    boolean byName =
+        view.endpoints() == ClusterView.Endpoints.HOSTNAME && !node.hostname().isEmpty();
     String host = byName ? node.hostname() : node.announced().host();
     return new Route.Node(node.id(), host, node.announced().port(), /* local= */ false);
   }
@@ -85,7 +86,8 @@ record SidecarView(Map<String, String> facts, List<Route> routes, List<Route.Nod
     if (nodes.size() != 1 || !nodes.getFirst().id().equals(text(NODE))) {
       return this;
     }
-    Route.Node only = new Route.Node(text(NODE), address.host(), address.port(), /* local= */ false);
+    Route.Node only =
+        new Route.Node(text(NODE), address.host(), address.port(), /* local= */ false);
     return new SidecarView(
         facts,
         routes.stream().map(route -> route.isLive() ? route.withPrimary(only) : route).toList(),
@@ -93,7 +95,11 @@ record SidecarView(Map<String, String> facts, List<Route> routes, List<Route.Nod
   }
 
   int slotCount(Predicate<Route> counted) {
-    return routes.stream().filter(counted).map(Route::slots).reduce(SlotSet.NONE, SlotSet::plus).size();
+    return routes.stream()
+        .filter(counted)
+        .map(Route::slots)
+        .reduce(SlotSet.NONE, SlotSet::plus)
+        .size();
   }
 
   /** Takes over the primaries that another node has learned of earlier. */
@@ -133,7 +139,8 @@ record SidecarView(Map<String, String> facts, List<Route> routes, List<Route.Nod
     return Words.pack(
         List.of(
             Words.packTexts(
-                facts.entrySet().stream().flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))),
+                facts.entrySet().stream()
+                    .flatMap(fact -> Stream.of(fact.getKey(), fact.getValue()))),
             Words.pack(routes.stream().map(SidecarView::encodeRoute).toList()),
             Words.pack(nodes.stream().map(SidecarView::encodeNode).toList())));
   }

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the cluster's routes and parameters to the connections that have sent {@link Control#WATCH}. */
+/**
+ * Sends the cluster's routes and parameters to the connections that have sent {@link
+ * Control#WATCH}.
+ */
 @NullMarked
 final class ViewPublisher {
   private static final long HEARTBEAT_MS = 500;

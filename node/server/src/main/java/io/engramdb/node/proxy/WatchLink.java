@@ -111,7 +111,9 @@ final class WatchLink implements Link.Listener, FrameReader.Handler {
     if (state != State.ENDED) {
       state = State.ENDED;
       reader.stop();
-      watcher.ended(this, isLikeTlsPort(reason) ? "it closes the connection; check --tls and --cert" : reason);
+      watcher.ended(
+          this,
+          isLikeTlsPort(reason) ? "it closes the connection; check --tls and --cert" : reason);
     }
   }
 

@@ -68,7 +68,8 @@ final class SidecarLinkTls implements LinkDialer.Tls {
     Path authority = files.authority();
     try {
       if (certificate != null) {
-        PemPair pair = PemPair.read(certificate, Objects.requireNonNullElse(files.key(), certificate));
+        PemPair pair =
+            PemPair.read(certificate, Objects.requireNonNullElse(files.key(), certificate));
         builder.keyManager(pair.certificate(), pair.key());
       }
       if (authority != null) {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class SidecarViewTest {
   private static Route route(String shard, String slots, @Nullable String primary, long epoch) {
-    Route.Node node = primary == null ? null : new Route.Node(primary, primary, 6379, /* local= */ false);
+    Route.Node node =
+        primary == null ? null : new Route.Node(primary, primary, 6379, /* local= */ false);
     return new Route(shard, SlotSet.parseOrNone(slots), node, epoch, epoch | 1);
   }
 

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One shard without cluster mode, through the endpoints of its primary, of a replica and of a separate process. */
+/**
+ * One shard without cluster mode, through the endpoints of its primary, of a replica and of a
+ * separate process.
+ */
 @NullMarked
 @ParameterizedClass
 @CsvSource({"0, false", "1, false", "1, true"})

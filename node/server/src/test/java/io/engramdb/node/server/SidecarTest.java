@@ -40,7 +40,8 @@ class SidecarTest {
         // The feature version does not rise while a member has not reported.
         seed.start();
         shard.get(1).start();
-        Eventually.holds("the reason", () -> sidecar.page("/health/ready").contains("feature version 4"));
+        Eventually.holds(
+            "the reason", () -> sidecar.page("/health/ready").contains("feature version 4"));
         RespSocket early = cluster.connect(sidecar.port);
         checkContains(early, "SET k v", "needs feature version 4");
         assertEquals("", early.rest());
@@ -118,7 +119,8 @@ class SidecarTest {
 
   private static RespSocket connectFrom(String address, TestSidecar sidecar) throws IOException {
     return new RespSocket(
-        new Socket(InetAddress.ofLiteral("127.0.0.1"), sidecar.port, InetAddress.ofLiteral(address), 0));
+        new Socket(
+            InetAddress.ofLiteral("127.0.0.1"), sidecar.port, InetAddress.ofLiteral(address), 0));
   }
 
   @Test
@@ -140,8 +142,10 @@ class SidecarTest {
           "user bob on >pw ~* +@all");
       try (TestSidecar plain = new TestSidecar(tlsPort, HEAP_BYTES, null, files("ann", authority));
           TestSidecar secure =
-              new TestSidecar(tlsPort, HEAP_BYTES, files("node", authority), files("ann", authority));
-          RespSocket certified = new RespSocket(TestAuthority.connect(ann, secure.port, "TLSv1.3"))) {
+              new TestSidecar(
+                  tlsPort, HEAP_BYTES, files("node", authority), files("ann", authority));
+          RespSocket certified =
+              new RespSocket(TestAuthority.connect(ann, secure.port, "TLSv1.3"))) {
         check(cluster.connect(plain.port), "ACL WHOAMI", "$7|default|");
         checkContains(certified, "SET k v", "login by client certificate");
         check(certified, "AUTH bob pw; ACL WHOAMI; GET k", "+OK|$3|bob|$-1|");

@@ -32,7 +32,8 @@ final class TestSidecar implements AutoCloseable {
     List<Endpoint> seeds = List.of(new Endpoint(host, seedPort));
     runtime =
         new SidecarRuntime(
-            new SidecarSettings(seeds, List.of(host), port, 10_000, host, metricsPort, clientTls, clusterTls),
+            new SidecarSettings(
+                seeds, List.of(host), port, 10_000, host, metricsPort, clientTls, clusterTls),
             heapBytes);
   }
 

@@ -53,7 +53,11 @@ class UntrustedLinksTest {
     cluster = new TestCluster(root);
     shard = cluster.addShard("0-8191", 2);
     cluster.addShard("8192-16383", 1);
-    cluster.start("rename-command incrbyfloat " + SECRET_NAME, "iam-cluster-name shop", "iam-users robot", "iam-access-keys " + KEY);
+    cluster.start(
+        "rename-command incrbyfloat " + SECRET_NAME,
+        "iam-cluster-name shop",
+        "iam-users robot",
+        "iam-access-keys " + KEY);
     cluster.node(0).run("ACL SETUSER admin on >boss ~* &* +@all");
     for (TestNode node : cluster.nodes()) {
       node.await("AUTH admin boss", "+OK");
@@ -163,7 +167,9 @@ class UntrustedLinksTest {
             _ -> List.of("ATTACH", "7", "127.0.0.1:1", "127.0.0.1:2", "token"),
             link -> List.of("OPEN", "1", "node", link.secret, "admin", "", "boss"),
             link -> List.of("WATCH", "1", link.secret, "admin", "", "boss"),
-            link -> List.of("SETTINGS", link.settingsWith(0, "admin").replaceFirst("\u00010", "\u00011")),
+            link ->
+                List.of(
+                    "SETTINGS", link.settingsWith(0, "admin").replaceFirst("\u00010", "\u00011")),
             link -> List.of("SETTINGS", link.settingsWith(4, "9")),
             link -> List.of("SETTINGS", link.settingsWith(5, "3")),
             link -> List.of("SETTINGS", link.settingsWith(5, "-1")),
@@ -193,8 +199,17 @@ class UntrustedLinksTest {
     RawLink link = open(user);
     for (String control :
         List.of(
-            "DELIVER_PUBLISHED 1", "INVALIDATE", "SCRIPT return(7)", "CACHING", "EXPECT 0",
-            "DEADLINE 1", "WRITTEN", "SPANS", "FAIL_TRANSACTION", "BREAK_WATCH", "END_TRANSACTION",
+            "DELIVER_PUBLISHED 1",
+            "INVALIDATE",
+            "SCRIPT return(7)",
+            "CACHING",
+            "EXPECT 0",
+            "DEADLINE 1",
+            "WRITTEN",
+            "SPANS",
+            "FAIL_TRANSACTION",
+            "BREAK_WATCH",
+            "END_TRANSACTION",
             "RESUME")) {
       link.control(control.split(" ", -1));
     }
@@ -202,7 +217,8 @@ class UntrustedLinksTest {
     link.control("SETTINGS", link.settingsWith(10, "1"));
     link.control("SYNC");
     assertEquals("", link.reply());
-    assertTrue(administer("CLIENT LIST ID " + link.clientId()).matches(".* name= .* flags=N .*\\s*.*"));
+    assertTrue(
+        administer("CLIENT LIST ID " + link.clientId()).matches(".* name= .* flags=N .*\\s*.*"));
     String sha = ScriptCache.shaOf(Bytes.utf8("return(7)"));
     assertEquals("+OK|*1|:0|", administer("SCRIPT EXISTS " + sha));
     link.control("PERMITS", "GET", "a");
@@ -258,7 +274,9 @@ class UntrustedLinksTest {
     assertEquals('A', there.open("app", link.ticket(), ""));
     assertEquals(link.clientId(), there.clientId());
     assertEquals('U', connect(second, "t".repeat(16)).open("app", link.ticket(), ""));
-    assertTrue(administer("CLIENT LIST ID " + link.clientId()).contains("laddr=127.0.0.1:" + primary.port));
+    assertTrue(
+        administer("CLIENT LIST ID " + link.clientId())
+            .contains("laddr=127.0.0.1:" + primary.port));
 
     String outdated = link.ticket();
     administer("ACL SETUSER app resetpass >new");

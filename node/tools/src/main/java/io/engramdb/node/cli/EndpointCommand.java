@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
     name = EndpointCommand.NAME,
     description = {
       "Run an endpoint beside an application, in the foreground.",
-      "Its clients see one standalone server. While it lives, a failover only delays their requests."
-          + " They log in with their own users, so it needs no password.",
+      "Its clients see one standalone server. While it lives, a failover only delays their"
+          + " requests. They log in with their own users, so it needs no password.",
       "Its heap is 64 MB, or ENGRAM_HEAP."
     },
     mixinStandardHelpOptions = true,
@@ -72,7 +72,10 @@ final class EndpointCommand implements Callable<Integer> {
   @Option(names = "--tls", description = "connect to the nodes with TLS")
   boolean tls;
 
-  @Option(names = "--cacert", paramLabel = "FILE", description = "authority of the nodes' certificates")
+  @Option(
+      names = "--cacert",
+      paramLabel = "FILE",
+      description = "authority of the nodes' certificates")
   @Nullable Path authority;
 
   @Option(names = "--cert", paramLabel = "FILE", description = "certificate to show to the nodes")
@@ -103,7 +106,9 @@ final class EndpointCommand implements Callable<Integer> {
 
   private SidecarSettings settings() {
     require(port >= 1 && port <= MAX_PORT, "--port must be from 1 to " + MAX_PORT);
-    require(metricsPort >= 0 && metricsPort <= MAX_PORT, "--metrics-port must be from 0 to " + MAX_PORT);
+    require(
+        metricsPort >= 0 && metricsPort <= MAX_PORT,
+        "--metrics-port must be from 0 to " + MAX_PORT);
     require(metricsPort != port, "--metrics-port must differ from --port");
     require(maxClients >= 1, "--maxclients must be at least 1");
     List<String> addresses = Stream.of(bind.split(",", -1)).map(String::strip).toList();
