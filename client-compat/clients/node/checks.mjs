@@ -78,6 +78,9 @@ const checks = {
       await client.transaction("{t}counter", "{t}other", "v"),
       ["1", "OK", "v"],
     );
+    assert.equal(await client.incrementOnce("{t}marker", "{t}counter"), 2);
+    assert.equal(await client.incrementOnce("{t}marker", "{t}counter"), 2);
+    await assert.rejects(client.incrementOnce("{t}marker", "{t}another"), /ONCEUSED/);
     const interference = () => client.call("SET", "{t}w", "theirs");
     assert.equal(await client.watched("{t}w", "mine", interference), false);
     assert.equal(await client.call("GET", "{t}w"), "theirs");

@@ -42,6 +42,10 @@ function adapter(redis) {
         return String(result);
       });
     },
+    async incrementOnce(marker, counter) {
+      const results = await redis.multi().call("ONCE", marker, 60).incr(counter).exec();
+      return results[1][1];
+    },
     async watched(key, value, interference) {
       const connection = await own();
       quiet(connection);

@@ -57,6 +57,15 @@ function adapter(redis) {
       const results = await redis.multi().incr(counter).set(other, value).get(other).exec();
       return results.map(String);
     },
+    async incrementOnce(marker, counter) {
+      const once = ["ONCE", marker, "60"];
+      const transaction =
+        mode === "plain"
+          ? redis.multi().addCommand(once)
+          : redis.multi().addCommand(marker, false, once);
+      const results = await transaction.incr(counter).exec();
+      return results[1];
+    },
     async watched(key, value, interference) {
       const connection = await own();
       try {

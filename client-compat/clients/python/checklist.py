@@ -103,6 +103,9 @@ def transactions(client):
     with node.pipeline(transaction=True) as transaction:
         transaction.incr("{t}counter").set("{t}other", "v").get("{t}other")
         same([1, True, "v"], transaction.execute())
+        for _ in range(2):
+            transaction.execute_command("ONCE", "{t}marker", 60).incr("{t}counter")
+            same(2, transaction.execute()[1])
         transaction.watch("{t}w")
         client.set("{t}w", "theirs")
         transaction.multi()

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.it.harness.Await;
@@ -119,6 +120,14 @@ abstract class Checklist {
     client.setWithMillisecondsToLive("short", "v", 100);
     Await.until("a key expires", Duration.ofSeconds(10), () -> client.get("short") == null);
     assertFalse(client.exists("short"));
+  }
+
+  @Test
+  void once() {
+    assertEquals("1", client.incrementOnce("{t}first", "{t}once"));
+    assertEquals("1", client.incrementOnce("{t}first", "{t}once"));
+    assertThrows(RuntimeException.class, () -> client.incrementOnce("{t}first", "{t}another"));
+    assertEquals("2", client.incrementOnce("{t}second", "{t}once"));
   }
 
   @Test

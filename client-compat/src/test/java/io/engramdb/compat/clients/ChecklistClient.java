@@ -58,6 +58,9 @@ interface ChecklistClient extends AutoCloseable {
   /** MULTI, INCR counter, SET other value, GET other, EXEC; the three results as text. */
   List<String> transaction(String counter, String other, String value);
 
+  /** MULTI, ONCE marker 60, INCR counter, EXEC; the second result as text. */
+  String incrementOnce(String marker, String counter);
+
   /** WATCH key, run the interference, MULTI, SET key value, EXEC; true if EXEC ran. */
   boolean watched(String key, String value, Runnable interference);
 

@@ -1,5 +1,6 @@
 package io.engramdb.compat.clients;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -142,6 +143,16 @@ record JedisChecklistClient(UnifiedJedis jedis) implements ChecklistClient {
       transaction.set(other, value);
       transaction.get(other);
       return transaction.exec().stream().map(String::valueOf).toList();
+    }
+  }
+
+  @Override
+  public String incrementOnce(String marker, String counter) {
+    try (AbstractTransaction transaction = openTransaction(counter)) {
+      transaction.multi();
+      transaction.sendCommand(() -> "ONCE".getBytes(StandardCharsets.US_ASCII), marker, "60");
+      transaction.incr(counter);
+      return transaction.exec().get(1).toString();
     }
   }
 

@@ -13,6 +13,10 @@ import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.cluster.api.sync.RedisClusterCommands;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.output.StatusOutput;
+import io.lettuce.core.protocol.CommandArgs;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -164,6 +168,18 @@ record LettuceChecklistClient(
     node.set(other, value);
     node.get(other);
     return node.exec().stream().map(String::valueOf).toList();
+  }
+
+  @Override
+  public String incrementOnce(String marker, String counter) {
+    RedisCommands<String, String> node = ofKey.apply(counter);
+    node.multi();
+    node.dispatch(
+        () -> "ONCE".getBytes(StandardCharsets.US_ASCII),
+        new StatusOutput<>(StringCodec.UTF8),
+        new CommandArgs<>(StringCodec.UTF8).addKey(marker).add(60));
+    node.incr(counter);
+    return node.exec().<Long>get(1).toString();
   }
 
   @Override

@@ -99,6 +99,22 @@ class ChangesTest {
   }
 
   @Test
+  void receiptsAreNoEventsAndAMarkerIsOne() throws Exception {
+    cluster.awaitLatestVersion();
+    RespSocket endpoint = cluster.endpoint(0);
+    Pipelines.check(endpoint, "GET a", "$-1|");
+    Pipelines.check(endpoint, "INCR a; GET a; INCR a", ":1|$1|1|:2|");
+    assertEquals(List.of("incr a", "incr a"), reader.lines());
+    for (int round = 0; round < 2; round++) {
+      assertEquals("*2|+OK|:3|", Pipelines.exec(endpoint, "ONCE m 60; INCR a"));
+    }
+    List<Event> events = reader.peek("");
+    assertEquals(1, events.stream().map(Event::batch).distinct().count());
+    String lines = reader.lines().toString();
+    assertTrue(lines.matches("(?si)\\[incr a, set m ONCE 1 [^,]* pxat \\d+]"), lines);
+  }
+
+  @Test
   void badRequestsGetTheirOwnErrors() throws Exception {
     RespSocket socket = cluster.direct(0);
     String read = "CHANGES READ " + reader.cursor;

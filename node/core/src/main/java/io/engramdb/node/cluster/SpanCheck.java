@@ -108,7 +108,9 @@ public final class SpanCheck implements AdmissionCheck {
     if (!spec.isExec()) {
       return mayCross(spec, args, client.database) ? null : CommandError.CROSS_SLOT;
     }
-    return transaction.failed || transaction.broken ? null : judgeQueue(client);
+    // A marker takes precedence over a broken watch, and may be on another shard.
+    boolean isAnswered = transaction.failed || (transaction.broken && !transaction.isOnce());
+    return isAnswered ? null : judgeQueue(client);
   }
 
   private static boolean listsAllShards(ClientState client) {

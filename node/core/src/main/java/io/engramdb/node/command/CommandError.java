@@ -83,6 +83,12 @@ public final class CommandError extends RuntimeException {
     return new CommandError("ERR", message);
   }
 
+  /** The error of an encoded reply, given without its minus and its line end. */
+  public static CommandError ofLine(String line) {
+    String[] parts = line.split(" ", 2);
+    return new CommandError(parts[0], parts.length > 1 ? parts[1] : "");
+  }
+
   /** Wrong number of arguments for this command (full name, subcommand after a bar). */
   public static CommandError arity(String fullName) {
     return err("wrong number of arguments for '" + fullName + "' command");

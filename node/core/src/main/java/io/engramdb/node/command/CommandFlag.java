@@ -30,6 +30,13 @@ public enum CommandFlag {
 
   /** Runs at once inside a transaction, instead of being queued. */
   RUNS_IN_MULTI,
+  /** Makes its transaction run at most once; see {@link OnceRequest}. */
+  DEDUPLICATES,
+  /**
+   * Uses no data, changes nothing and reveals no secret. So it may run before its transaction has
+   * committed, and its reply may be stored.
+   */
+  INFORMS,
   /** A RESP2 client may send it while it has subscriptions. */
   WHILE_SUBSCRIBED,
   /** CLIENT PAUSE does not hold it back. */

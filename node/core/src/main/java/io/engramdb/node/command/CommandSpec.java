@@ -37,6 +37,7 @@ public final class CommandSpec {
   private final boolean runsScript;
   private final boolean exec;
   private final boolean select;
+  private final boolean once;
   private final boolean touch;
   private final boolean fast;
   private final int firstKeyPlace;
@@ -111,6 +112,7 @@ public final class CommandSpec {
     this.readKeys = keys.stream().filter(CommandSpec::isRead).toList();
     this.exec = container == null && name.equals("exec");
     this.select = container == null && name.equals("select");
+    this.once = flags.contains(CommandFlag.DEDUPLICATES);
     this.touch = flags.contains(CommandFlag.ALWAYS_TOUCHES);
     this.mayLeaveSlot =
         !keys.isEmpty()
@@ -314,6 +316,10 @@ public final class CommandSpec {
 
   public boolean isSelect() {
     return select;
+  }
+
+  public boolean isOnce() {
+    return once;
   }
 
   /** Whether the command works on keys of the selected database. A shard channel is no key. */

@@ -24,7 +24,7 @@ public interface ReceiptWriter {
    *
    * @param attempt the number of the decided attempt
    * @param reply its pieces; null if it depends on commands that run after the commit
-   * @param database the database that the request leaves selected
+   * @param settings those that the request will leave; null if it changes none
    */
-  void decided(long attempt, @Nullable List<byte[]> reply, int database);
+  void decided(long attempt, @Nullable List<byte[]> reply, @Nullable QueuedSettings settings);
 }

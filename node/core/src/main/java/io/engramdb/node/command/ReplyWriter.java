@@ -121,6 +121,11 @@ public interface ReplyWriter {
   /** Where the next element will stand, for {@link #rewind}. */
   int mark();
 
+  /** A copy of the bytes that were written since the mark. Not inside a script. */
+  default byte[] copySince(int mark) {
+    throw new IllegalStateException("this writer does not write RESP");
+  }
+
   /** Takes back everything written since the mark; used when a command fails half way. */
   void rewind(int mark);
 }

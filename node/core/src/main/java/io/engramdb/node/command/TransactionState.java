@@ -42,6 +42,7 @@ public final class TransactionState {
   private boolean needsMemory;
   private boolean runsScripts;
   private boolean selects;
+  private boolean once;
 
   /** Ending the transaction leaves the returned list as it is. */
   public List<Queued> queue() {
@@ -96,6 +97,7 @@ public final class TransactionState {
     needsMemory |= spec.isDenyOom();
     runsScripts |= spec.runsScript();
     selects |= spec.isSelect();
+    once |= spec.isOnce();
   }
 
   /** Whether a queued command changes data, or anything else that is replicated. */
@@ -145,6 +147,11 @@ public final class TransactionState {
     return selects;
   }
 
+  /** Whether the first command is ONCE. */
+  public boolean isOnce() {
+    return once;
+  }
+
   /** Whether a command is queued while a transaction is open, instead of being run. */
   public static boolean queues(CommandSpec spec) {
     return !spec.has(CommandFlag.RUNS_IN_MULTI);
@@ -167,5 +174,6 @@ public final class TransactionState {
     needsMemory = false;
     runsScripts = false;
     selects = false;
+    once = false;
   }
 }

@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.CHANGES_CATALOG;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
@@ -164,7 +165,10 @@ public final class AclCommands implements CommandFamily {
   public void register(CommandTable.Builder table) {
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table.within(table.container("acl", "6.0.0", -2).add(ON_ANCHOR));
-    table.other("cat", "6.0.0", -2, this::cat).flags(NOSCRIPT, LOADING, STALE).add(ON_ANCHOR);
+    table
+        .other("cat", "6.0.0", -2, this::cat)
+        .flags(NOSCRIPT, LOADING, STALE, INFORMS)
+        .add(ON_ANCHOR);
     admin(table, "deluser", "6.0.0", -3, this::delUser)
         .logged()
         .flags(CHANGES_CATALOG)
@@ -185,7 +189,10 @@ public final class AclCommands implements CommandFamily {
         .flags(CHANGES_CATALOG)
         .add(ON_ANCHOR, MemoryCost.COMPILED, Secrets.from(2), Restriction.users(2, 1));
     admin(table, "users", "6.0.0", 2, this::names).add(ON_ANCHOR, Restriction.NONE);
-    table.other("whoami", "6.0.0", 2, this::whoAmI).flags(NOSCRIPT, LOADING, STALE).add(ON_ANCHOR);
+    table
+        .other("whoami", "6.0.0", 2, this::whoAmI)
+        .flags(NOSCRIPT, LOADING, STALE, INFORMS)
+        .add(ON_ANCHOR);
     table
         .other("help", "6.0.0", 2, (context, args, reply) -> HelpReply.write(reply, "ACL", HELP))
         .flags(LOADING, STALE)

@@ -129,11 +129,13 @@ public final class ClientCommands implements CommandFamily {
     plain(table, "durability", "7.2.0", -2, ClientCommands::durability)
         .flags(CommandFlag.NO_MULTI)
         .add(KEYLESS, Routing.of(Policy.SETTING));
-    plain(table, "getname", "2.6.9", 2, ClientCommands::getName).add(KEYLESS, Routing.ANY_NODE);
+    plain(table, "getname", "2.6.9", 2, ClientCommands::getName)
+        .flags(CommandFlag.INFORMS)
+        .add(KEYLESS, Routing.ANY_NODE);
     plain(table, "id", "5.0.0", 2, ClientCommands::id)
-        .flags(CommandFlag.KEEPS_BEHAVIOR)
+        .flags(CommandFlag.KEEPS_BEHAVIOR, CommandFlag.INFORMS)
         .add(KEYLESS, Routing.of(Policy.LISTEN));
-    plain(table, "info", "6.2.0", 2, this::info).add(ON_ANCHOR);
+    plain(table, "info", "6.2.0", 2, this::info).flags(CommandFlag.INFORMS).add(ON_ANCHOR);
     admin(table, "kill", "2.4.0", -3, this::kill)
         .add(KEYLESS, Routing.ANCHOR.forWholeCluster(), Restriction.NONE);
     admin(table, "list", "2.4.0", -2, this::list)

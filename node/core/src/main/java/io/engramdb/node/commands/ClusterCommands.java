@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.ENGRAM_ONLY;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
@@ -135,7 +136,7 @@ public final class ClusterCommands implements CommandFamily {
         .add(ON_ANCHOR);
     table
         .other("keyslot", "3.0.0", 3, inCluster(this::keySlot))
-        .flags(STALE)
+        .flags(STALE, INFORMS)
         .add(ON_ANCHOR, MemoryCost.COPIED);
     table.other("links", "7.0.0", 2, inCluster(this::links)).flags(STALE).add(ON_ANCHOR);
     table.other("myid", "3.0.0", 2, inCluster(this::myId)).flags(STALE).add(ON_ANCHOR);

@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_AUTH;
@@ -104,11 +105,11 @@ public final class ConnectionCommands implements CommandFamily {
     table.group(CommandGroup.CONNECTION, FeatureVersion.INITIAL);
     table
         .other("ping", "1.0.0", -1, ConnectionCommands::ping)
-        .flags(FAST, WHILE_SUBSCRIBED)
+        .flags(FAST, WHILE_SUBSCRIBED, INFORMS)
         .add(KEYLESS, Routing.ANY_NODE, MemoryCost.COPIED);
     table
         .other("echo", "1.0.0", 2, ConnectionCommands::echo)
-        .flags(LOADING, STALE, FAST)
+        .flags(LOADING, STALE, FAST, INFORMS)
         .add(KEYLESS, Routing.ANY_NODE, MemoryCost.COPIED);
     table
         .other("auth", "1.0.0", -2, this::auth)

@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.READONLY;
 import static io.engramdb.node.command.CommandFlag.STALE;
@@ -98,7 +99,7 @@ public final class DiagnosticsCommands implements CommandFamily {
             DiagnosticsCommands::memoryUsage)
         .add(READS, ColdReads.NONE);
     table.other("doctor", "4.0.0", 2, this::memoryDoctor).add(ON_ANCHOR);
-    table.other("stats", "4.0.0", 2, this::memoryStats).add(ON_ANCHOR);
+    table.other("stats", "4.0.0", 2, this::memoryStats).flags(INFORMS).add(ON_ANCHOR);
     table
         .other("purge", "4.0.0", 2, (context, args, reply) -> reply.ok())
         .add(KEYLESS, Routing.allShards(FIRST));

@@ -1,5 +1,6 @@
 package io.engramdb.node.commands;
 
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.Traits.ON_ANCHOR;
@@ -78,7 +79,7 @@ public final class IntrospectionCommands implements CommandFamily {
       CommandTable.Builder table, String name, String since, int arity, CommandHandler handler) {
     return table
         .other(name, since, arity, handler)
-        .flags(LOADING, STALE)
+        .flags(LOADING, STALE, INFORMS)
         .categories(AclCategory.CONNECTION)
         .add(ON_ANCHOR);
   }

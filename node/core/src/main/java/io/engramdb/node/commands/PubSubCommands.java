@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
@@ -101,7 +102,7 @@ public final class PubSubCommands implements CommandFamily {
     question(table, "shardnumsub", "7.0.0", (args, reply) -> counts(args, reply, true));
     table
         .other("numpat", "2.8.0", 2, (context, args, reply) -> patternCount(reply))
-        .flags(PUBSUB, LOADING, STALE)
+        .flags(PUBSUB, LOADING, STALE, INFORMS)
         .add(ON_ANCHOR);
     // HELP alone of these subcommands is in no category of its group.
     table
@@ -153,7 +154,7 @@ public final class PubSubCommands implements CommandFamily {
       CommandTable.Builder table, String name, String since, Question question) {
     table
         .other(name, since, -2, (context, args, reply) -> question.answer(args, reply))
-        .flags(PUBSUB, LOADING, STALE)
+        .flags(PUBSUB, LOADING, STALE, INFORMS)
         .add(ON_ANCHOR);
   }
 

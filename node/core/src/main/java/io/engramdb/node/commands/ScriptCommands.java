@@ -4,6 +4,7 @@ import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
 import static io.engramdb.node.command.CommandFlag.ALWAYS_SYNC;
 import static io.engramdb.node.command.CommandFlag.ENGRAM_ONLY;
 import static io.engramdb.node.command.CommandFlag.FROM_SOURCE;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.MAY_REPLICATE;
 import static io.engramdb.node.command.CommandFlag.MOVABLE_KEYS;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
@@ -100,7 +101,7 @@ public final class ScriptCommands implements CommandFamily {
         .add(KEYLESS, Routing.allShards(FIRST), MemoryCost.STORED);
     table
         .other("exists", "2.6.0", -3, this::exists)
-        .flags(NOSCRIPT)
+        .flags(NOSCRIPT, INFORMS)
         .add(KEYLESS, Routing.allShards(MINIMUM), MemoryCost.COPIED_TWICE);
     table
         .other("show", "8.0.0", 3, this::show)

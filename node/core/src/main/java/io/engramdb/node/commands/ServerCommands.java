@@ -4,6 +4,7 @@ import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
 import static io.engramdb.node.command.CommandFlag.ALWAYS_SYNC;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
@@ -85,16 +86,16 @@ public final class ServerCommands implements CommandFamily {
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .other("info", "1.0.0", -1, this::info)
-        .flags(LOADING, STALE)
+        .flags(LOADING, STALE, INFORMS)
         .categories(AclCategory.DANGEROUS)
         .add(KEYLESS, Routing.of(Policy.INFO));
     table
         .other("time", "2.6.0", 1, this::time)
-        .flags(LOADING, STALE, FAST)
+        .flags(LOADING, STALE, FAST, INFORMS)
         .add(KEYLESS, Routing.ANY_NODE);
     table
         .other("role", "2.8.12", 1, this::role)
-        .flags(NOSCRIPT, LOADING, STALE, FAST)
+        .flags(NOSCRIPT, LOADING, STALE, FAST, INFORMS)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
         .add(ON_ANCHOR);
     table
@@ -134,11 +135,11 @@ public final class ServerCommands implements CommandFamily {
     table.group(CommandGroup.CONNECTION, FeatureVersion.INITIAL);
     table
         .other("wait", "3.0.0", 3, wait::waitCopies)
-        .flags(ALWAYS_SYNC)
+        .flags(ALWAYS_SYNC, INFORMS)
         .add(KEYLESS, Routing.of(Policy.WAIT, MINIMUM));
     table
         .other("waitaof", "7.2.0", 4, wait::waitDisk)
-        .flags(NOSCRIPT, ALWAYS_SYNC)
+        .flags(NOSCRIPT, ALWAYS_SYNC, INFORMS)
         .add(KEYLESS, Routing.of(Policy.WAIT, MINIMUM));
   }
 

@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.FAST;
+import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
@@ -69,7 +70,7 @@ final class SnapshotCommands implements CommandFamily {
         .add(KEYLESS, Routing.allShards(FIRST), Restriction.NONE);
     table
         .other("lastsave", "1.0.0", 1, this::lastSave)
-        .flags(LOADING, STALE, FAST)
+        .flags(LOADING, STALE, FAST, INFORMS)
         .categories(AclCategory.ADMIN, AclCategory.DANGEROUS)
         .add(KEYLESS, Routing.allShards(MINIMUM));
   }

@@ -1,6 +1,9 @@
 package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ALLOW_BUSY;
+import static io.engramdb.node.command.CommandFlag.ALWAYS_SYNC;
+import static io.engramdb.node.command.CommandFlag.DEDUPLICATES;
+import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
@@ -9,6 +12,7 @@ import static io.engramdb.node.command.CommandFlag.SKIP_SLOWLOG;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.Traits.KEYLESS;
 import static io.engramdb.node.command.Traits.READS;
+import static io.engramdb.node.command.Traits.STORES;
 
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
@@ -19,16 +23,18 @@ import io.engramdb.node.command.CommandFamily;
 import io.engramdb.node.command.CommandGroup;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.ExecutionContext;
+import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.Replication;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
 import java.util.List;
 
 /**
- * MULTI, EXEC, DISCARD, WATCH, UNWATCH.
+ * MULTI, EXEC, DISCARD, WATCH, UNWATCH, ONCE.
  *
  * <p>A transaction is one run of effects: in the log it stands whole, so replicas and restarts see
  * all of it or nothing. Upstream behaviour: Redis {@code multi.c}.
@@ -59,6 +65,14 @@ public final class TransactionCommands implements CommandFamily {
         .other("unwatch", "2.2.0", 1, TransactionCommands::unwatch)
         .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY)
         .add(KEYLESS, Routing.of(Policy.UNWATCH));
+    // EXEC reads and sets the marker. A user who may only read has @transaction too.
+    List<KeySpec> marker = List.of(KeySpec.key(1).with(KeyFlag.RW, KeyFlag.ACCESS, KeyFlag.INSERT));
+    table
+        .write("once", "7.2.0", 3, marker, Replication.EFFECTS, (_, _, reply) -> reply.ok())
+        .requires(FeatureVersion.EXTENDED_TRANSACTIONS)
+        .flags(DENYOOM, NOSCRIPT, FAST, ALWAYS_SYNC, DEDUPLICATES)
+        .withoutGroupCategory()
+        .add(STORES, KeyEvents.NONE);
   }
 
   /** {@code MULTI}: OK; no effects; O(1). A nested one is an error, and the first goes on. */

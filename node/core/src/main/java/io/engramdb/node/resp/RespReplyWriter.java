@@ -238,6 +238,11 @@ public abstract sealed class RespReplyWriter implements ReplyWriter
   }
 
   @Override
+  public final byte[] copySince(int mark) {
+    return out.copy(mark, mark() - mark);
+  }
+
+  @Override
   public final void rewind(int mark) {
     out.truncate(mark);
   }

@@ -18,6 +18,7 @@ import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.EffectRecorder;
 import io.engramdb.node.command.KeyWait;
+import io.engramdb.node.command.OnceRequest;
 import io.engramdb.node.command.ReceiptWriter;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.ScriptPort;
@@ -70,6 +71,7 @@ public final class CommandExecutor implements TransactionPort {
   private ExecutionListener listener;
   private RequestPreview preview;
   private ScriptCalls scriptCalls;
+  private OnceGuard onceGuard;
 
   /** Requests of a previewed pipeline that have not run; each begins when the last one ended. */
   private int clockedRequests;
@@ -147,6 +149,7 @@ public final class CommandExecutor implements TransactionPort {
             listener,
             context::client,
             context::nested);
+    onceGuard = new OnceGuard(this, commands.table(), keyspaces, memory, stateCheck, batch);
     preview = new RequestPreview(table, keyspaces, tracker);
   }
 
@@ -531,6 +534,9 @@ public final class CommandExecutor implements TransactionPort {
     refusal = refusal != null ? refusal : stateCheck.refuseRequest(spec, args, client);
     refusal = refusal != null ? refusal : SubscriberMode.refuse(spec, client);
     refusal = refusal != null || barrier == null ? refusal : barrier.refuse(spec, keyspaces);
+    if (refusal == null && (spec.isOnce() || client.transaction.isOnce())) {
+      refusal = OnceRequest.refuse(spec, args, client.transaction);
+    }
     return refusal != null ? refusal : refuseToQueue(spec, args, client);
   }
 
@@ -759,7 +765,7 @@ public final class CommandExecutor implements TransactionPort {
   }
 
   /** Runs a command of a batch, and again each time that the data have shrunk for it. */
-  private @Nullable CommandError invokeNested(
+  @Nullable CommandError invokeNested(
       CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
     batchRoom.beforeCommand(spec, args, context.inScript);
     for (int repeats = 0; ; repeats++) {
@@ -828,6 +834,10 @@ public final class CommandExecutor implements TransactionPort {
       end(client);
       throw CommandError.EXEC_ABORT;
     }
+    OnceRequest once = OnceRequest.of(client);
+    if (once != null && onceGuard.answersDuplicate(once, client, reply)) {
+      return;
+    }
     // A watched key whose time has passed is removed here, which breaks the watch.
     for (var key : client.transaction.watched()) {
       expireIfDue(key.database(), key.key());
@@ -846,6 +856,7 @@ public final class CommandExecutor implements TransactionPort {
     // A repetition would miss changes of watched keys, and repeat changes of the connection.
     repeatable &= client.transaction.watched().isEmpty();
     end(client);
+    int mark = reply.mark();
     reply.array(queue.size());
     context.depth++;
     for (var queued : queue) {
@@ -854,6 +865,9 @@ public final class CommandExecutor implements TransactionPort {
       if (batch.isAborted()) {
         break;
       }
+    }
+    if (once != null && !batch.isAborted() && !repeats()) {
+      onceGuard.store(once, client, reply, mark);
     }
     context.depth--;
     if (repeats()) {

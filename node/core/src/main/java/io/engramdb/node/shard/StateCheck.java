@@ -69,13 +69,8 @@ final class StateCheck {
   @Nullable CommandError refuse(CommandSpec spec, ClientState client) {
     boolean grows = spec.isDenyOom() || (spec.isExec() && client.transaction.needsMemory());
     boolean follows = followsSource();
-    if (grows && state.leads() && !follows) {
-      if (isMemoryFull()) {
-        return CommandError.OOM;
-      }
-      if (limits.logDiskLow) {
-        return CommandError.NO_SPACE;
-      }
+    if (grows && refuseGrowth() instanceof CommandError full && !mayBeDuplicate(spec, client)) {
+      return full;
     }
     if (follows) {
       CommandError refusal = refuseAsReplica(spec, client);
@@ -101,6 +96,22 @@ final class StateCheck {
     return writes && state != ShardState.LEADING && !writesOnlyCatalog(spec, client)
         ? CommandError.READ_ONLY
         : null;
+  }
+
+  /** Why no data may be added now, or null. */
+  @Nullable CommandError refuseGrowth() {
+    if (!state.leads() || followsSource()) {
+      return null;
+    }
+    if (isMemoryFull()) {
+      return CommandError.OOM;
+    }
+    return limits.logDiskLow ? CommandError.NO_SPACE : null;
+  }
+
+  /** A duplicate gets its reply however full the shard is. {@link OnceGuard} refuses the rest. */
+  private static boolean mayBeDuplicate(CommandSpec spec, ClientState client) {
+    return client.transaction.isOnce() || (spec.isOnce() && client.transaction.open);
   }
 
   /** A replica accepts changes of users, because the catalog forwards them. */

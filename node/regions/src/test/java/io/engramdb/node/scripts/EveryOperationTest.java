@@ -75,7 +75,8 @@ class EveryOperationTest {
     }
     Set<String> writes = new TreeSet<>();
     for (CommandSpec spec : TestShard.table(new ValueLimits()).all()) {
-      if (spec.isWrite() && spec.group() != CommandGroup.SCRIPTING) {
+      // EXEC writes the marker of ONCE, as a SET.
+      if (spec.isWrite() && spec.group() != CommandGroup.SCRIPTING && !spec.isOnce()) {
         writes.add(spec.fullName());
       }
     }

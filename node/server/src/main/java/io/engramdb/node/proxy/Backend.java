@@ -158,7 +158,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     sendIgnoringReply(entry.args());
   }
 
-  private void sendIgnoringReply(Args args) {
+  void sendIgnoringReply(Args args) {
     pending.add(new Request(Operation.ignored(), Request.NOWHERE));
     link.send(args);
   }

@@ -329,7 +329,11 @@ final class Dispatcher {
     for (int i = recoveries.size() - 1; i >= 0 && !client.isClosed(); i--) {
       switch (recoveries.get(i).advance(this)) {
         case ASKING -> {}
-        case ANSWERED -> settle(recoveries.remove(i));
+        case ANSWERED -> {
+          if (!LostMessages.mustWait(recoveries.get(i), endpoint.nowMs())) {
+            settle(recoveries.remove(i));
+          }
+        }
         case UNKNOWN -> client.abort();
       }
     }
@@ -348,6 +352,7 @@ final class Dispatcher {
         backends.share(receipt.settings());
       }
     }
+    LostMessages.publish(recovery);
     for (Request request : recovery.requests) {
       byte[] reply = replies.of(request);
       if (reply != null) {

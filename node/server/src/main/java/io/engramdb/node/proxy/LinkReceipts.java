@@ -6,6 +6,7 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.QueuedSettings;
 import io.engramdb.node.command.ReceiptWriter;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.session.Session;
@@ -161,10 +162,13 @@ final class LinkReceipts implements ReceiptWriter {
   }
 
   @Override
-  public void decided(long attempt, @Nullable List<byte[]> reply, int database) {
-    // The session itself runs SELECT only after the commit.
-    int selected = client.database;
-    client.database = database;
+  public void decided(
+      long attempt, @Nullable List<byte[]> reply, @Nullable QueuedSettings settings) {
+    // The session itself changes its settings only after the commit.
+    QueuedSettings current = QueuedSettings.of(client);
+    if (settings != null) {
+      settings.applyTo(client);
+    }
     if (reply == null) {
       write(Receipt.Kind.INCOMPLETE, 0, Receipt.NONE);
     } else if (fits(reply.stream().mapToLong(piece -> piece.length).sum())) {
@@ -174,7 +178,7 @@ final class LinkReceipts implements ReceiptWriter {
     } else {
       write(Receipt.Kind.REPLY_LOST, attempt, Receipt.NONE);
     }
-    client.database = selected;
+    current.applyTo(client);
   }
 
   private boolean fits(long replyBytes) {

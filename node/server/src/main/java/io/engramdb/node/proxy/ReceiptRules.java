@@ -30,6 +30,7 @@ final class ReceiptRules {
   /** The same in a transaction, whose receipt carries settings but no subscriptions. */
   static boolean coversQueued(@Nullable CommandSpec spec) {
     return spec == null
+        || spec.has(CommandFlag.INFORMS)
         || (covers(spec) && (isSetting(spec) || !spec.routing().policy().changesConnection()));
   }
 
@@ -44,7 +45,9 @@ final class ReceiptRules {
             || spec.has(CommandFlag.PUBLISHES)
             || isSetting(spec)
             || spec.routing().policy() == Policy.UNWATCH
-            || spec.fullName().equals("ping"));
+            || spec.has(CommandFlag.INFORMS)
+            // SCRIPT LOAD answers with the hash of what it logs.
+            || spec.has(CommandFlag.FROM_SOURCE));
   }
 
   /**

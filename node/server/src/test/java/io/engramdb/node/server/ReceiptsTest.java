@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Links that lose their replies and are then cut. The key b is on the shard behind the relay, and
@@ -126,6 +127,27 @@ class ReceiptsTest {
     check(client, "CLIENT GETNAME; GET b; SELECT 0; GET b", "$1|n|$1|1|+OK|$1|2|");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{b}2", "a"})
+  void commandsWithoutDataKeepTheirReplies(String other) throws Exception {
+    String commands =
+        "MULTI; INCR b; INCR %s; ECHO x; PING x; TIME; WAIT 0 0; WAITAOF 0 0 0; UNWATCH; PUBLISH c"
+            + " m; CLIENT SETNAME n; CLIENT GETNAME; CLIENT SETINFO LIB-NAME l; CLIENT ID; CLIENT"
+            + " INFO; ACL WHOAMI; INFO stats; ROLE; COMMAND COUNT; PUBSUB NUMPAT; ECHO end";
+    check(client, commands.formatted(other), "+OK|" + "+QUEUED|".repeat(20));
+    sendAndLose("EXEC", "$3|end|");
+    relay.cut();
+    String reply = client.reply();
+    assertTrue(
+        reply.matches(
+            "(?s)\\*20\\|:1\\|:1\\|\\$1\\|x\\|\\$1\\|x\\|\\*2\\|\\$10\\|.*\\+OK\\|\\$1\\|n\\|.*"
+                + " name=n .*lib-name=l .*default.*# Stats.*master.*\\$3\\|end\\|"),
+        reply);
+    assertFalse(reply.contains("|-"), reply);
+    check(client, "GET b; CLIENT GETNAME", "$1|1|$1|n|");
+    Pipelines.checkContains(client, "CLIENT INFO", "lib-name=l ");
+  }
+
   @Test
   void theSplitPartsOfAWriteAreMerged() throws Exception {
     check(client, "MSET a 1 b 1 {b}2 1", "+OK|");
@@ -218,7 +240,7 @@ class ReceiptsTest {
   @CsvSource({
     "CONFIG RESETSTAT, +OK",
     "MIGRATE 127.0.0.1 1 b 0 100, NOKEY",
-    "MULTI; INCR b; INCR a; TIME; EXEC, *3"
+    "MULTI; INCR b; INCR a; ACL GENPASS; EXEC, *3"
   })
   void whatNoReceiptCanStateClosesTheConnection(String commands, String output) throws Exception {
     sendAndLose(commands, output);

@@ -3,6 +3,7 @@ package io.engramdb.node.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.PinnedValue;
 import io.engramdb.node.engine.SnapshotWalk;
@@ -114,6 +115,18 @@ class ColdReadTest {
     assertEquals("[2, 2]", node.call("EXEC"));
     assertEquals(2, node.store.asyncBatches);
     assertEquals(0, node.stats().blockingReads());
+  }
+
+  @Test
+  void aDuplicatePrefetchesItsMarker() {
+    node.keyspaces.features().set(FeatureVersion.LATEST);
+    for (int round = 0; round < 2; round++) {
+      Stream.of("MULTI", "ONCE marker 60", "INCR a").forEach(node::call);
+      assertEquals("[+OK, 2]", node.call("EXEC"));
+      assertEquals(7, node.stats().flashItems());
+    }
+    assertEquals(0, node.stats().blockingReads());
+    node.verify();
   }
 
   @Test

@@ -24,6 +24,7 @@ class ReceiptMutationTest {
   private static final String MUTANTS = "proxy.ReceiptMutants";
   private static final String LINK = "proxy.LinkReceipts";
   private static final String LOOKUP = "proxy.ReceiptLookup";
+  private static final String MESSAGES = "proxy.LostMessages";
   private static final String ATTEMPT = "transaction.coordinator.AttemptReceipts";
 
   static List<Arguments> mutants() {
@@ -65,17 +66,51 @@ class ReceiptMutationTest {
         arguments(
             Schedule.LOG_IS_COMPACTED, "proxy.ReceiptScan", exchanges("UNKNOWN", "COMPLETE"), "2"),
         arguments(
-            Schedule.READ_HAS_LEFT, "proxy.RecoveredReplies", answers("isOvertaken", 0), "1 1"),
+            Schedule.READ_HAS_LEFT, "proxy.RecoveredReplies", answers("isOvertaken", 0), "1 1"));
+  }
+
+  static List<Arguments> mutantsOfTransactions() {
+    return List.of(
         arguments(
             Schedule.COORDINATOR_DIES_AFTER_DECIDING,
             LOOKUP,
             answers("awaitsParticipants", 0),
             "[1, 1] applied"),
-        arguments(Schedule.POP_ON_ANOTHER_SHARD, ATTEMPT, answers("isEmpty", 1), "[b, y]"));
+        arguments(Schedule.POP_ON_ANOTHER_SHARD, ATTEMPT, answers("isEmpty", 1), "[b, y]"),
+        arguments(Schedule.DECISION_SELECTS, LINK, skips("decided", "applyTo"), "[1, 1, +OK] 1"),
+        arguments(
+            Schedule.REPLY_FOLLOWS_THE_DECISION, ATTEMPT, answers("log", 0), "[2, 2, default]"),
+        arguments(
+            Schedule.REPLY_FOLLOWS_THE_DECISION,
+            "transaction.commands.Preview",
+            answers("isPossible", 0),
+            "closed"),
+        arguments(
+            Schedule.READ_PRECEDES_A_DECISION,
+            LINK,
+            answers("logParked", 0),
+            "-TRYAGAIN +OK +QUEUED +QUEUED [2, 1]"),
+        arguments(
+            Schedule.REPLY_HAS_A_SECRET, "proxy.ReceiptRules", answers("mayLogReply", 1), "] 1"),
+        arguments(
+            Schedule.MESSAGE_DIES_WITH_THE_COORDINATOR,
+            MESSAGES,
+            answers("publish", 0),
+            "heard []"),
+        arguments(
+            Schedule.MESSAGE_HAS_LEFT,
+            MESSAGES,
+            answers("hasSamePrimary", 0),
+            "x], [smessage, {a}news, x]]"),
+        arguments(
+            Schedule.DUPLICATE_PRECEDES_THE_COMMIT,
+            "shard.CommandExecutor",
+            answers("dependOnWhatWasSeen", 0),
+            "[+OK, 1] committed"));
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("mutants")
+  @MethodSource({"mutants", "mutantsOfTransactions"})
   void aMissingRuleIsDetected(Schedule schedule, String type, ClassTransform change, String end) {
     String replies =
         Mutation.of(schedule.name(), type, change)

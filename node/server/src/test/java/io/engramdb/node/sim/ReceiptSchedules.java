@@ -17,6 +17,7 @@ import org.jspecify.annotations.NullMarked;
 final class ReceiptSchedules {
   private static final String TRANSFER = "MULTI; INCR a; INCR b; EXEC";
   private static final String QUEUED = "+OK +QUEUED +QUEUED ";
+  private static final String HEARD = "heard [[smessage, {a}news, x]]";
 
   /** Long enough for any request that does not wait. */
   private static final long STEP_MS = 60;
@@ -47,6 +48,22 @@ final class ReceiptSchedules {
         "+OK +QUEUED -ERR -EXECABORT 1 2"),
     REPLY_HAS_A_SECRET(
         each -> each.lose("MULTI; INCR a; ACL GENPASS; EXEC; GET a"), QUEUED + "-REPLYLOST 1"),
+    SECRET_CROSSES_SHARDS(each -> each.lose("MULTI; INCR a; INCR b; ACL GENPASS; EXEC"), "closed"),
+    REPLY_NEEDS_NO_DATA(
+        each -> each.lose("MULTI; INCR a; ACL WHOAMI; EXEC"), QUEUED + "[1, default]"),
+    REPLY_FOLLOWS_THE_DECISION(
+        each -> each.lose("MULTI; INCR a; INCR b; ACL WHOAMI; EXEC"),
+        QUEUED + "+QUEUED [1, 1, default]"),
+    DECISION_SELECTS(ReceiptSchedules::decisionSelects, QUEUED + "+QUEUED [1, 1, +OK] (nil)"),
+    READ_PRECEDES_A_DECISION(ReceiptSchedules::readPrecedesADecision, "1 1 " + QUEUED + "[2, 1]"),
+    MESSAGE_DIES_WITH_THE_PRIMARY(each -> each.publish("INCR a", true), HEARD),
+    MESSAGE_DIES_WITH_THE_COORDINATOR(each -> each.publish("INCR a; INCR b", true), HEARD),
+    MESSAGE_HAS_LEFT(each -> each.publish("INCR a; INCR b", false), HEARD),
+    DUPLICATE_PRECEDES_THE_COMMIT(each -> each.duplicateWaits("INCR a"), "committed [+OK, 1]"),
+    DUPLICATE_PRECEDES_THE_DECISION(
+        each -> each.duplicateWaits("INCR a; INCR b"), "committed [+OK, 1, 1]"),
+    REFUSED_DUPLICATE_IS_PARKED(
+        ReceiptSchedules::refusedDuplicateIsParked, QUEUED + "-EXECABORT 2"),
     SLOT_HAS_MOVED(ReceiptSchedules::slotHasMoved, "1"),
     REQUEST_FOLLOWS_A_LOST_ONE(ReceiptSchedules::requestFollowsALostOne, "1 11"),
     REQUEST_ARRIVES_LATE(ReceiptSchedules::requestArrivesLate, "1 1"),
@@ -202,6 +219,66 @@ final class ReceiptSchedules {
   private void transactionSelects() {
     send("MULTI; INCR a; SELECT 1");
     lose("EXEC; GET a");
+  }
+
+  private void readPrecedesADecision() {
+    List.of("n2", "n3").forEach(name -> shard.log().stallDisk(name, true));
+    run.loseOutput(0);
+    send("INCR a; GET a; " + TRANSFER);
+    cluster.runFor(STEP_MS);
+    shard.healAll();
+    cluster.runFor(5 * STEP_MS);
+    run.cut(0);
+  }
+
+  private void decisionSelects() {
+    send("MULTI; INCR a; INCR b; SELECT 1");
+    lose("EXEC; GET a");
+  }
+
+  /** Leaves what a subscriber gets after the link has ended, or at all if the primary survives. */
+  private void publish(String writes, boolean primaryDies) {
+    EndpointCluster.Client subscriber = run.connect();
+    subscriber.send("SSUBSCRIBE {a}news");
+    cluster.await("the subscription", () -> !subscriber.replies.isEmpty());
+    cluster.runFor(STEP_MS);
+    subscriber.replies.clear();
+    run.links(0).getFirst().losesOutput = true;
+    send("MULTI; " + writes + "; SPUBLISH {a}news x; EXEC");
+    cluster.runFor(STEP_MS);
+    if (primaryDies) {
+      subscriber.replies.clear();
+      failOver();
+    } else {
+      run.links(0).getFirst().cut();
+    }
+    cluster.await("the reply", () -> client.replies.toString().contains("[1, "));
+    cluster.runFor(LEASE_MS);
+    client.replies.clear();
+    client.replies.add("heard " + subscriber.replies);
+  }
+
+  /** Another client has sent the transaction, whose commit is delayed. */
+  private void duplicateWaits(String writes) {
+    String transaction = "MULTI; ONCE {a}once 60; " + writes;
+    send(transaction);
+    client.replies.clear();
+    EndpointCluster.Client first = run.connect();
+    first.send("GET a; GET b");
+    cluster.await("the links", () -> first.replies.size() == 2);
+    List.of("n2", "n3").forEach(name -> shard.log().stallDisk(name, true));
+    first.send(transaction + "; EXEC");
+    cluster.runFor(2 * STEP_MS);
+    send("EXEC");
+    cluster.runFor(2 * STEP_MS);
+    client.replies.add("committed");
+    shard.healAll();
+  }
+
+  private void refusedDuplicateIsParked() {
+    send("MULTI; ONCE {a}once 60; INCR a; EXEC");
+    client.replies.clear();
+    lose("MULTI; ONCE {a}once 60; DECR a; EXEC; INCR a");
   }
 
   private void slotHasMoved() {

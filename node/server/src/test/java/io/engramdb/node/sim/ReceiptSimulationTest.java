@@ -29,8 +29,15 @@ class ReceiptSimulationTest {
           List.of("MULTI; INCR {b}3; INCR {c}3; EXEC; INCR {b}4", "+OK +QUEUED +QUEUED [#, #] #"),
           List.of(
               "EVAL return{redis.call('incr',KEYS[1]),redis.call('incr','{b}5')} 1 {a}5", "[#, #]"),
-          List.of(
-              "RPUSH {b}6 #; BLMOVE {b}6 {c}6 LEFT LEFT 0; BLPOP {a}6 {c}6 0", "1 # [{c}6, #]"));
+          List.of("RPUSH {b}6 #; BLMOVE {b}6 {c}6 LEFT LEFT 0; BLPOP {a}6 {c}6 0", "1 # [{c}6, #]"),
+          twice("ONCE {b}7:# 600; INCR {b}7; INCR {b}9"),
+          twice("ONCE {b}8:# 600; INCR {a}8; INCR {c}8"));
+
+  private static List<String> twice(String commands) {
+    String transaction = "MULTI; " + commands + "; EXEC";
+    String replies = "+OK +QUEUED +QUEUED +QUEUED [+OK, #, #]";
+    return List.of(transaction + "; " + transaction, replies + " " + replies);
+  }
 
   @ParameterizedTest
   @EnumSource

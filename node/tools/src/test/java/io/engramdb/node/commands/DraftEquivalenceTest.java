@@ -174,7 +174,7 @@ class DraftEquivalenceTest {
           && spec.usesDatabase()
           && !spec.onlyReads()
           && !spec.runsScript()
-          && !List.of("migrate", "watch").contains(spec.name())
+          && !List.of("migrate", "watch", "once").contains(spec.name())
           && !spec.crossing().usesUnnamedKeys(args)) {
         templates.add(template);
         templates.add(template.replace(" new", " " + EXISTING.getOrDefault(spec.group(), "new")));

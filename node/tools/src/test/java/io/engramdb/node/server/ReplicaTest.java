@@ -1,12 +1,15 @@
 package io.engramdb.node.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.net.Eventually;
+import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.rdb.StockRedis;
 import io.engramdb.node.rdb.TextClient;
+import io.engramdb.testing.FreePorts;
 import io.engramdb.testing.Seeds;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -104,6 +107,32 @@ class ReplicaTest {
         String link = replica.call("INFO", "replication");
         assertTrue(link.contains("master_link_status:up"), link);
       }
+    }
+  }
+
+  @Test
+  void aReplicaGetsAMarkerButNoReceipt() throws Exception {
+    int endpointPort = FreePorts.one();
+    try (LoneNode node = node("--endpoint-port", "" + endpointPort);
+        StockRedis replica = replicaOf(node);
+        RespSocket endpoint = new RespSocket(endpointPort);
+        RespSocket monitor = new RespSocket(replica.port())) {
+      awaitCaughtUp(node, replica, "first");
+      Pipelines.check(endpoint, "GET a", "$-1|");
+      Pipelines.check(monitor, "MONITOR", "+OK|");
+      Pipelines.exec(endpoint, "INCR a; INCR b; ECHO only-in-the-receipt");
+      Pipelines.exec(endpoint, "ONCE m 600; INCR a");
+      endpoint.ask("DEL b");
+      assertFalse(
+          EncryptedFiles.containing(directory.resolve("node"), "only-in-the-receipt").isEmpty());
+      List<String> names = new ArrayList<>();
+      while (!names.contains("del")) {
+        names.add(monitor.reply().split("\"", -1)[1].toLowerCase(Locale.ROOT));
+      }
+      names.removeAll(List.of("ping", "select"));
+      assertEquals("[multi, incr, incr, exec, multi, incr, set, exec, del]", names.toString());
+      assertTrue(replica.call("INFO", "stats").contains("total_error_replies:0"));
+      compare(node, replica);
     }
   }
 

@@ -90,8 +90,8 @@ class OrderedPairsTest {
   void everyWriteCommandHasASample() {
     Set<String> missing = new TreeSet<>();
     for (CommandSpec spec : RegionShard.TABLE.all()) {
-      // A region refuses the commands that change all keys.
-      if (spec.isWrite() && !spec.has(CommandFlag.CHANGES_ALL_KEYS)) {
+      // A region refuses the commands that change all keys. The marker of ONCE is a SET.
+      if (spec.isWrite() && !spec.has(CommandFlag.CHANGES_ALL_KEYS) && !spec.isOnce()) {
         missing.add(spec.fullName());
       }
     }

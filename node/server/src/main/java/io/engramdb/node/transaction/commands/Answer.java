@@ -41,8 +41,8 @@ public record Answer(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Null
   }
 
   /** Null while the command is blocked. */
-  JobReceipt.@Nullable Reply forReceipt(Invocation command) {
-    return blocked == null ? new JobReceipt.Reply(List.of(reply), command.database()) : null;
+  JobReceipt.@Nullable Reply forReceipt() {
+    return blocked == null ? new JobReceipt.Reply(List.of(reply), null) : null;
   }
 
   @Override

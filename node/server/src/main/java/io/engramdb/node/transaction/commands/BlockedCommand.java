@@ -163,7 +163,7 @@ final class BlockedCommand {
 
   private @Nullable JobReceipt<Answer> receiptUnless(Predicate<Answer> triesAgain) {
     return JobReceipt.<Answer>of(
-        command.client(), answer -> triesAgain.test(answer) ? null : answer.forReceipt(command));
+        command.client(), answer -> triesAgain.test(answer) ? null : answer.forReceipt());
   }
 
   private <T> void submit(

@@ -24,11 +24,13 @@ public final class Crossings {
   private final Host host;
   private final Scratch scratch;
   private final ScriptRunner scripts;
+  private final StepRunner live;
 
   public Crossings(Host host, Scratch scratch, ScriptRunner scripts) {
     this.host = host;
     this.scratch = scratch;
     this.scripts = scripts;
+    live = StepRunner.live(host.shard());
   }
 
   /** Runs the command after those that the attempt already has. */
@@ -93,6 +95,15 @@ public final class Crossings {
     return error != null && error.code().equals("ERR")
         ? CompletableFuture.completedFuture(none)
         : way.apply(none);
+  }
+
+  /** Runs a command without data for the client's own connection, and does not count it. */
+  Answer onConnection(Invocation command) {
+    host.shard().beginTurn();
+    var setting =
+        new StepRunner.Setting(command.client(), host.shard().nowMs(), false, false, false);
+    return Answer.of(
+        scratch.use(() -> scratch.runOn(live, command.spec(), command.args(), setting)).reply());
   }
 
   /** What the command answers, or waits for, if none of its keys exists. */

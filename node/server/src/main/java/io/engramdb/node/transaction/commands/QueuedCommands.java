@@ -1,13 +1,16 @@
 package io.engramdb.node.transaction.commands;
 
+import static java.util.Objects.requireNonNull;
+
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ClusterDatabases;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EncodedReply;
+import io.engramdb.node.command.EndpointScope;
+import io.engramdb.node.command.OnceRequest;
 import io.engramdb.node.command.ReplyWriter;
-import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
@@ -18,7 +21,6 @@ import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Caller;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -31,24 +33,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a client's transaction. Those that use data or publish run in the attempt. The
- * others run on the coordinator once that has committed.
+ * others run on the coordinator once that has committed, or before it in a {@link Preview}.
  */
 final class QueuedCommands {
 
+  /** What an attempt has made of the transaction. */
+  sealed interface Result {
+    @Nullable Preview preview();
+  }
+
+  /** Its commands have run. Those that use data have these answers. */
+  private record Ran(List<Answer> answers, @Nullable Preview preview) implements Result {}
+
+  /** None has run. Only a duplicate has a preview. */
+  private record Skipped(Answer reply, @Nullable Preview preview) implements Result {}
+
   /** A command, and the refusal that replaces it if the client's permissions have changed. */
   private record Item(Invocation command, @Nullable CommandError refusal) {
-    /** The reply of a command that runs after the commit, or null if only running it tells. */
-    byte @Nullable [] fixedReply() {
-      if (refusal != null) {
-        return EncodedReply.error(refusal);
-      }
-      CommandSpec spec = command.spec();
-      if (spec.routing().policy() == Routing.Policy.UNWATCH
-          || ClusterDatabases.selectedAfter(spec, command.args(), -1) >= 0) {
-        return "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
-      }
-      boolean pings = spec.fullName().equals("ping") && command.args().count() == 1;
-      return pings ? "+PONG\r\n".getBytes(StandardCharsets.US_ASCII) : null;
+    boolean isWithoutData() {
+      return refusal == null && !runsInAttempt();
     }
 
     boolean runsInAttempt() {
@@ -63,6 +66,8 @@ final class QueuedCommands {
   private final Caller caller;
   private final List<Item> items = new ArrayList<>();
   private final Set<DatabaseKey> watched = new LinkedHashSet<>();
+  private final boolean wasBroken;
+  private final @Nullable OnceSteps once;
 
   /** Takes the commands from the client, whose watches stay until {@link #write}. */
   QueuedCommands(Host host, Crossings crossings, ClientState client) {
@@ -74,6 +79,8 @@ final class QueuedCommands {
     Stream.concat(transaction.watched().stream(), transaction.watchedElsewhere.stream())
         .forEach(key -> watched.add(new DatabaseKey(key.database(), key.key())));
     List<Queued> queue = transaction.queue();
+    OnceRequest request = OnceRequest.of(client);
+    wasBroken = transaction.broken;
     transaction.close();
     int selected = client.database;
     for (Queued queued : queue) {
@@ -88,10 +95,19 @@ final class QueuedCommands {
       }
     }
     client.database = selected;
+    once = request == null ? null : new OnceSteps(host, request, items.getFirst().command());
+  }
+
+  /** Why none of the commands may run, or null. */
+  @Nullable CommandError refusal() {
+    if (hasUnsupported()) {
+      return EndpointScope.SPANS_SHARDS;
+    }
+    return once == null ? null : items.getFirst().refusal();
   }
 
   /** Whether a command could not be atomic with the others, or would change how they reply. */
-  boolean hasUnsupported() {
+  private boolean hasUnsupported() {
     for (Item item : items) {
       CommandSpec spec = item.command().spec();
       boolean changesConnection =
@@ -122,7 +138,7 @@ final class QueuedCommands {
   }
 
   boolean runsInSteps() {
-    return !watched.isEmpty() || dataCommands().anyMatch(Crossings::runsInSteps);
+    return once != null || !watched.isEmpty() || dataCommands().anyMatch(Crossings::runsInSteps);
   }
 
   int scriptCount() {
@@ -142,77 +158,141 @@ final class QueuedCommands {
         + watched.stream().mapToLong(key -> SpanningPort.watchBytes(key.name().length())).sum();
   }
 
-  /** Returns the replies of the commands that use data, or nothing if a watch is broken. */
-  CompletableFuture<Optional<List<Answer>>> run(Attempt attempt) {
-    CompletableFuture<Boolean> broken =
-        attempt.inOrder(true, () -> attempt.checkWatches(watched, caller));
+  CompletableFuture<Result> run(Attempt attempt) {
+    CompletableFuture<Optional<Result>> skipped = attempt.inOrder(true, () -> checkGuards(attempt));
     List<CompletableFuture<Answer>> answers = new ArrayList<>();
     for (Invocation command : dataCommands().toList()) {
       answers.add(
           attempt.inOrder(
               Crossings.runsInSteps(command),
               () ->
-                  broken.join()
+                  skipped.join().isPresent()
                       ? CompletableFuture.completedFuture(Answer.of(new byte[0]))
                       : crossings.run(attempt, command)));
     }
-    return Attempt.all(answers)
-        .thenCombine(broken, (all, isBroken) -> isBroken ? Optional.empty() : Optional.of(all));
+    CompletableFuture<Result> result =
+        Attempt.all(answers)
+            .thenCombine(
+                skipped, (all, early) -> early.orElseGet(() -> new Ran(all, preview(attempt))));
+    // The next transaction of a group may be a duplicate, so it must wait for the marker.
+    return once == null
+        ? result
+        : attempt.inOrder(true, () -> result.thenCompose(each -> mark(attempt, once, each)));
+  }
+
+  /** Returns the result if a marker or a broken watch keeps the commands from running. */
+  private CompletableFuture<Optional<Result>> checkGuards(Attempt attempt) {
+    Result nil = new Skipped(Answer.of(Resp.nilArray(caller.getProtocol())), null);
+    CompletableFuture<Optional<Result>> byWatches =
+        attempt
+            .checkWatches(watched, caller)
+            .thenApply(broken -> broken || wasBroken ? Optional.of(nil) : Optional.empty());
+    if (once == null) {
+      return byWatches;
+    }
+    return once.lookUp(attempt)
+        .thenCombine(
+            byWatches, (found, other) -> found.map(each -> skip(attempt, each)).or(() -> other));
+  }
+
+  private Result skip(Attempt attempt, OnceSteps.Found found) {
+    return new Skipped(found.reply(), found.isDuplicate() ? preview(attempt) : null);
+  }
+
+  private CompletableFuture<Result> mark(Attempt attempt, OnceSteps steps, Result result) {
+    return result instanceof Ran ran
+        ? steps.store(attempt, requireNonNull(piecesOf(ran))).thenApply(_ -> result)
+        : CompletableFuture.completedFuture(result);
+  }
+
+  /** Null if nobody needs the reply before the decision, or if a command may only run after it. */
+  private @Nullable Preview preview(Attempt attempt) {
+    if (once == null && client.receipts == null) {
+      return null;
+    }
+    List<Invocation> commands =
+        items.stream().filter(Item::isWithoutData).map(Item::command).toList();
+    if (!commands.stream().map(Invocation::spec).allMatch(Preview::isPossible)) {
+      return null;
+    }
+    Preview preview = Preview.of(commands, client, crossings);
+    preview.replies().forEach(each -> attempt.hold(each.reply().length));
+    return preview;
   }
 
   /** Null for a client without receipts. */
-  @Nullable JobReceipt<Optional<List<Answer>>> receipt() {
-    return JobReceipt.<Optional<List<Answer>>>of(client, this::forReceipt);
+  @Nullable JobReceipt<Result> receipt() {
+    return JobReceipt.<Result>of(client, this::forReceipt);
   }
 
-  /** What {@link #outputOf} will write. */
-  private JobReceipt.Reply forReceipt(Optional<List<Answer>> answers) {
-    int database = client.database;
-    if (answers.isEmpty()) {
-      return new JobReceipt.Reply(List.of(Resp.nilArray(caller.getProtocol())), database);
-    }
-    Iterator<Answer> next = answers.get().iterator();
+  private JobReceipt.Reply forReceipt(Result result) {
+    Preview preview = result.preview();
+    return new JobReceipt.Reply(piecesOf(result), preview == null ? null : preview.settings());
+  }
+
+  /** What {@link #outputOf} will write. Null if only the commit will tell. */
+  private @Nullable List<byte[]> piecesOf(Result result) {
+    return switch (result) {
+      case Skipped skipped -> List.of(skipped.reply().reply());
+      case Ran(List<Answer> answers, Preview preview) ->
+          preview == null ? null : piecesOf(answers.iterator(), preview.replies().iterator());
+    };
+  }
+
+  private List<byte[]> piecesOf(Iterator<Answer> withData, Iterator<Answer> withoutData) {
     List<byte[]> pieces = new ArrayList<>(List.of(EncodedReply.header('*', items.size())));
     for (Item item : items) {
-      byte[] piece = item.runsInAttempt() ? next.next().reply() : item.fixedReply();
-      if (piece == null) {
-        return new JobReceipt.Reply(null, client.database);
-      }
-      pieces.add(piece);
-      if (item.refusal() == null) {
-        database =
-            ClusterDatabases.selectedAfter(item.command().spec(), item.command().args(), database);
-      }
+      pieces.add(
+          item.refusal() instanceof CommandError refusal
+              ? EncodedReply.error(refusal)
+              : (item.runsInAttempt() ? withData : withoutData).next().reply());
     }
-    return new JobReceipt.Reply(pieces, database);
+    return pieces;
   }
 
   /** The end of EXEC, for a result of {@link #run}. */
-  ClientRequest.Output outputOf(Optional<List<Answer>> answers) {
+  ClientRequest.Output outputOf(Result result) {
     return reply -> {
-      answers.ifPresentOrElse(all -> write(all, reply), reply::nilArray);
+      if (result instanceof Skipped skipped) {
+        if (skipped.preview() instanceof Preview preview) {
+          // The reply tells the client that its SELECTs have run on this connection.
+          preview.settings().applyTo(client);
+        }
+        return skipped.reply().writeTo(reply);
+      }
+      write((Ran) result, reply);
       return null;
     };
   }
 
   /** Writes the reply of EXEC, and runs the remaining commands in their places. */
-  private void write(List<Answer> answers, ReplyWriter reply) {
-    CommandExecutor executor = host.shard().executor();
-    Iterator<Answer> next = answers.iterator();
+  private void write(Ran ran, ReplyWriter reply) {
+    Preview preview = ran.preview();
+    Iterator<Answer> withData = ran.answers().iterator();
+    Iterator<Answer> previewed =
+        (preview == null ? List.<Answer>of() : preview.replies()).iterator();
     reply.array(items.size());
     for (Item item : items) {
       Invocation command = item.command();
-      CommandError refusal = item.refusal();
-      if (refusal != null) {
+      Answer early = item.isWithoutData() && previewed.hasNext() ? previewed.next() : null;
+      if (item.refusal() instanceof CommandError refusal) {
         reply.error(refusal);
       } else if (item.runsInAttempt()) {
-        int mark = reply.mark();
-        CommandError error = next.next().writeTo(reply);
-        executor.repliedAcrossShards(command.spec(), command.args(), client, reply.mark() - mark);
-        executor.ranAcrossShards(command.spec(), command.args(), client, 0, error);
+        write(command, withData.next(), reply);
+      } else if (early != null && command.spec().has(CommandFlag.INFORMS)) {
+        // A second run of TIME would differ from the marker.
+        write(command, early, reply);
       } else {
-        executor.runWithoutData(command.spec(), command.args(), client, reply);
+        host.shard().executor().runWithoutData(command.spec(), command.args(), client, reply);
       }
     }
+  }
+
+  private void write(Invocation command, Answer answer, ReplyWriter reply) {
+    CommandExecutor executor = host.shard().executor();
+    int mark = reply.mark();
+    CommandError error = answer.writeTo(reply);
+    executor.repliedAcrossShards(command.spec(), command.args(), client, reply.mark() - mark);
+    executor.ranAcrossShards(command.spec(), command.args(), client, 0, error);
   }
 }

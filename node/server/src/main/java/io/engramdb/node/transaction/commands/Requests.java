@@ -6,7 +6,6 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
@@ -87,12 +86,12 @@ public final class Requests {
         keys,
         TransactionState.heapBytesOf(command.args()),
         attempt -> crossings.inOrder(attempt, command),
-        JobReceipt.<Answer>of(command.client(), answer -> answer.forReceipt(command)));
+        JobReceipt.<Answer>of(command.client(), Answer::forReceipt));
   }
 
   private CompletableFuture<ClientRequest.Output> transaction(QueuedCommands commands) {
-    if (commands.hasUnsupported()) {
-      return CompletableFuture.failedFuture(EndpointScope.SPANS_SHARDS);
+    if (commands.refusal() instanceof CommandError refusal) {
+      return CompletableFuture.failedFuture(refusal);
     }
     return run(
             commands.onlyReads(),

@@ -2,6 +2,8 @@ package io.engramdb.node.transaction.common;
 
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.SpanningPort;
 import io.engramdb.node.engine.KeyspaceStats;
 import io.engramdb.node.pubsub.MessageHub;
@@ -67,6 +69,13 @@ public record Host(
   /** Monotonic milliseconds. */
   public long clockMs() {
     return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime());
+  }
+
+  /** Returns what a function writes, in that version of RESP. */
+  public byte[] encode(int protocol, Consumer<ReplyWriter> reply) {
+    ReplyBuffer buffer = new ReplyBuffer();
+    reply.accept(writers.writer(protocol, buffer));
+    return buffer.copy(0, buffer.sizeBytes());
   }
 
   public TransactionRecords records() {

@@ -26,11 +26,7 @@ public final class Resp {
 
   /** Null unless the reply is an error. */
   public static @Nullable CommandError errorOf(byte[] reply) {
-    if (!isError(reply)) {
-      return null;
-    }
-    String[] parts = line(reply).split(" ", 2);
-    return new CommandError(parts[0], parts.length > 1 ? parts[1] : "");
+    return isError(reply) ? CommandError.ofLine(line(reply)) : null;
   }
 
   public static boolean isNil(byte[] reply) {

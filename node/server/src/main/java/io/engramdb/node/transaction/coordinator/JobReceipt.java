@@ -1,6 +1,7 @@
 package io.engramdb.node.transaction.coordinator;
 
 import io.engramdb.node.command.ClientState;
+import io.engramdb.node.command.QueuedSettings;
 import io.engramdb.node.command.ReceiptWriter;
 import java.util.List;
 import java.util.function.Function;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record JobReceipt<T>(ReceiptWriter writer, Function<T, @Nullable Reply> replyOf) {
   /** The arguments of {@link ReceiptWriter#decided}. */
-  public record Reply(@Nullable List<byte[]> pieces, int database) {}
+  public record Reply(@Nullable List<byte[]> pieces, @Nullable QueuedSettings settings) {}
 
   /** Null for a client without receipts. */
   public static <T> @Nullable JobReceipt<T> of(
@@ -27,7 +28,7 @@ public record JobReceipt<T>(ReceiptWriter writer, Function<T, @Nullable Reply> r
   void log(long attempt, T result) {
     Reply reply = replyOf.apply(result);
     if (reply != null) {
-      writer.decided(attempt, reply.pieces(), reply.database());
+      writer.decided(attempt, reply.pieces(), reply.settings());
     }
   }
 }

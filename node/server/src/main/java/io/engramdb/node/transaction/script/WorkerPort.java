@@ -6,6 +6,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.ReplyWriter;
+import io.engramdb.node.command.RespReplay;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.command.ScriptPort.Obstacle;
 import io.engramdb.node.transaction.common.Host;

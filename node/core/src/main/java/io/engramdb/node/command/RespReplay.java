@@ -1,17 +1,15 @@
-package io.engramdb.node.transaction.script;
+package io.engramdb.node.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.engramdb.node.command.EncodedReply;
-import io.engramdb.node.command.ReplyWriter;
-import io.engramdb.node.transaction.common.Resp;
 import java.util.Arrays;
-import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
 
-/** Passes an encoded reply to a writer of the same protocol, as its handler would have. */
-final class RespReplay {
+/** Passes an encoded reply to a writer, element by element, as its handler would have. */
+@NullMarked
+public final class RespReplay {
   /** The format of a verbatim string, and its colon. */
-  private static final int FORMAT_BYTES = 4;
+  static final int FORMAT_BYTES = 4;
 
   private final byte[] reply;
   private int at;
@@ -20,7 +18,7 @@ final class RespReplay {
     this.reply = reply;
   }
 
-  static void write(byte[] reply, ReplyWriter writer) {
+  public static void write(byte[] reply, ReplyWriter writer) {
     RespReplay replay = new RespReplay(reply);
     while (replay.at < reply.length) {
       replay.next(writer);
@@ -32,9 +30,8 @@ final class RespReplay {
     int start = at;
     String line = line();
     switch (reply[start]) {
-      case '+' -> writer.simple(Resp.ascii(line));
-      case '-' ->
-          writer.error(Objects.requireNonNull(Resp.errorOf(Arrays.copyOfRange(reply, start, at))));
+      case '+' -> writer.simple(line.getBytes(ISO_8859_1));
+      case '-' -> writer.error(CommandError.ofLine(line));
       case ':' -> writer.integer(Long.parseLong(line));
       case '_' -> writer.nil();
       case '#' -> writer.bool(line.equals("t"));
