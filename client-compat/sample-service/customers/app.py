@@ -1,5 +1,6 @@
 """HTTP in, customers out: status codes live here and nowhere else."""
 
+import re
 import uuid
 
 from flask import Flask, make_response, request
@@ -7,6 +8,7 @@ from flask import abort as flask_abort
 from flask_restful import Api, Resource, abort
 
 from .database import OutcomeUnknown, Unavailable
+from .idempotency import KeyReused, OnceUnsupported
 from .search import WORD, Criteria, SearchUnsupported
 from .store import BadCursor, Conflict
 
@@ -17,6 +19,7 @@ MAX_BODY_BYTES = 64 * 1024
 DEFAULT_LIMIT = 100
 MAX_LIMIT = 500
 MAX_OFFSET = 10_000
+IDEMPOTENCY_KEY = re.compile(r"[ -~]{1,255}")
 
 
 def create_app(store):
@@ -43,7 +46,7 @@ class CustomerList(Resource):
 
     def post(self):
         fields = _fields()
-        customer_id = _answer(self._store.create, fields)
+        customer_id = _answer(self._store.create, fields, _idempotency_key())
         return _show(customer_id, fields), 201, {"Location": f"/customers/{customer_id}"}
 
 
@@ -72,12 +75,12 @@ class Customer(Resource):
 
     def put(self, customer_id):
         fields = _fields()
-        if not _answer(self._store.replace, _known(customer_id), fields):
+        if not _answer(self._store.replace, _known(customer_id), fields, _idempotency_key()):
             _not_found(customer_id)
         return _show(customer_id, fields)
 
     def delete(self, customer_id):
-        if not _answer(self._store.delete, _known(customer_id)):
+        if not _answer(self._store.delete, _known(customer_id), _idempotency_key()):
             _not_found(customer_id)
         return "", 204
 
@@ -92,6 +95,17 @@ def _answer(call, *arguments):
         _unavailable(f"database unavailable, please repeat: {away}")
     except Conflict:
         abort(409, message="changed by others at the same time, please repeat")
+    except KeyReused:
+        abort(422, message="Idempotency-Key: already used for another request")
+    except OnceUnsupported:
+        flask_abort(make_response({"message": "Idempotency-Key: the database has no ONCE"}, 501))
+
+
+def _idempotency_key():
+    key = request.headers.get("Idempotency-Key")
+    if key is not None and not IDEMPOTENCY_KEY.fullmatch(key):
+        abort(400, message="Idempotency-Key: 1 to 255 printable ASCII characters, please")
+    return key
 
 
 def _unavailable(text):

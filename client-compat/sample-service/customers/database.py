@@ -117,7 +117,7 @@ class Database:
                     raise OutcomeUnknown(str(broken)) from broken
                 reason = broken
             except ResponseError as error:
-                if str(error).startswith(REFUSED_PREFIXES):
+                if server_text(error).startswith(REFUSED_PREFIXES):
                     raise Unavailable(str(error)) from error
                 raise
             self._pause(deadline, reason)
@@ -167,6 +167,12 @@ class Database:
         if time.monotonic() + PAUSE_SECONDS > deadline:
             raise Unavailable(str(reason)) from reason
         time.sleep(PAUSE_SECONDS)
+
+
+def server_text(error: Exception) -> str:
+    """The refusal itself, without what redis-py and EXEC put before it in a transaction."""
+    text = str(error).rpartition("caused error: ")[2]
+    return text.removeprefix("Transaction discarded because of: ")
 
 
 def never_sent(broken):

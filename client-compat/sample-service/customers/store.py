@@ -6,6 +6,7 @@ import zlib
 from redis.exceptions import WatchError
 
 from .database import OutcomeUnknown
+from .idempotency import KeyReused, new_id, once_command, once_errors, run_once
 from .search import search
 
 PREFIX = "customer:"
@@ -26,7 +27,9 @@ class CustomerStore:
     def __init__(self, database):
         self._database = database
 
-    def create(self, fields):
+    def create(self, fields, idempotency_key=None):
+        if idempotency_key is not None:
+            return self._create_once(fields, idempotency_key)
         customer_id = str(uuid.uuid4())
         key = PREFIX + customer_id
         # Nobody else knows this key yet, so writing the same fields twice is harmless.
@@ -35,20 +38,36 @@ class CustomerStore:
         )
         return customer_id
 
+    def _create_once(self, fields, idempotency_key):
+        customer_id = new_id(idempotency_key)
+        key = PREFIX + customer_id
+        pairs = [item for pair in sorted(fields.items()) for item in pair]
+        # FNX protects the customer if the key is used again after its marker has expired.
+        if not self._once(key, idempotency_key, "HSETEX", key, "FNX", "FIELDS", len(fields), *pairs):
+            raise KeyReused
+        return customer_id
+
+    def _once(self, key, idempotency_key, *command):
+        return self._database.on_primary(
+            key, lambda redis: run_once(redis, key, idempotency_key, *command), repeatable=True
+        )
+
     def get(self, customer_id):
         key = PREFIX + customer_id
         fields = self._database.on_primary(key, lambda redis: redis.hgetall(key), repeatable=True)
         return fields or None
 
-    def replace(self, customer_id, fields):
+    def replace(self, customer_id, fields, idempotency_key=None):
         """False if there is no such customer; never brings a deleted one back."""
         key = PREFIX + customer_id
         return self._database.on_primary(
-            key, lambda redis: _replace(redis, key, fields), repeatable=False
+            key, lambda redis: _replace(redis, key, fields, idempotency_key), repeatable=False
         )
 
-    def delete(self, customer_id):
+    def delete(self, customer_id, idempotency_key=None):
         key = PREFIX + customer_id
+        if idempotency_key is not None:
+            return self._once(key, idempotency_key, "DEL", key) > 0
         return self._database.on_primary(key, lambda redis: redis.delete(key), repeatable=False) > 0
 
     def search(self, criteria, offset, limit):
@@ -89,16 +108,18 @@ class CustomerStore:
         return ((rest[0], 0, 0) if rest else None), keys
 
 
-def _replace(redis, key, fields):
+def _replace(redis, key, fields, idempotency_key):
     for _ in range(MAX_WATCH_ATTEMPTS):
-        with redis.pipeline(transaction=True) as transaction:
+        with redis.pipeline(transaction=True) as transaction, once_errors():
             try:
                 transaction.watch(key)
                 if not transaction.exists(key):
                     return False
                 transaction.multi()
+                if idempotency_key is not None:
+                    transaction.execute_command(*once_command(key, idempotency_key))
                 transaction.delete(key)
-                transaction.hset(key, mapping=fields)
+                transaction.hset(key, mapping=dict(sorted(fields.items())))
                 transaction.execute()
                 return True
             except WatchError as lost:

@@ -129,6 +129,27 @@ class OnARealCluster(unittest.TestCase):
         self.assertEqual(501, self.http.get("/customers/search?name=Ada").status_code)
         self.assertEqual(201, self.post(ADA).status_code)
 
+    def test_an_idempotency_key_is_501_on_a_server_without_once(self):
+        path = f"/customers/{self.post(ADA).json['id']}"
+        key = {"Idempotency-Key": "k"}
+        other = {**ADA, "name": "Other"}
+        self.assertEqual(501, self.http.post("/customers", json=other, headers=key).status_code)
+        self.assertEqual(501, self.http.put(path, json=other, headers=key).status_code)
+        self.assertEqual(501, self.http.delete(path, headers=key).status_code)
+        self.assertEqual("Ada", self.http.get(path).json["name"])
+        self.assertEqual("1", self.cluster.cli("DBSIZE").strip())
+
+    def test_a_bad_idempotency_key_is_400(self):
+        for key in ("", "x" * 256, "é"):
+            answer = self.http.post("/customers", json=ADA, headers={"Idempotency-Key": key})
+            self.assertEqual(400, answer.status_code, key)
+
+    def test_a_transaction_that_lacks_memory_is_503(self):
+        path = f"/customers/{self.post(ADA).json['id']}"
+        self.cluster.cli("CONFIG", "SET", "maxmemory", "1")
+        self.addCleanup(self.cluster.cli, "CONFIG", "SET", "maxmemory", "0")
+        self.assertEqual(503, self.http.put(path, json=ADA).status_code)
+
     def test_a_bad_search_is_400(self):
         paging = ("offset=-1", "offset=10001", "offset=²", "limit=0", "limit=²")
         criteria = ("", "name=", "name=*", "city=%20", "email=" + "x" * 501)

@@ -102,11 +102,23 @@ public final class SampleService implements AutoCloseable {
     return send("POST", "/customers", json.writeValueAsString(customer));
   }
 
+  /** Sends a write with an {@code Idempotency-Key}. */
+  public Answer write(String method, String path, String key, Map<String, String> customer)
+      throws IOException {
+    return send(method, path, json.writeValueAsString(customer), Map.of("Idempotency-Key", key));
+  }
+
   public Answer get(String path) throws IOException {
     return send("GET", path, null);
   }
 
   private Answer send(String method, String path, @Nullable String body) throws IOException {
+    return send(method, path, body, Map.of());
+  }
+
+  private Answer send(
+      String method, String path, @Nullable String body, Map<String, String> headers)
+      throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
             .timeout(REQUEST_LIMIT)
@@ -116,6 +128,7 @@ public final class SampleService implements AutoCloseable {
                 body == null
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofString(body));
+    headers.forEach(request::header);
     try {
       HttpResponse<String> response =
           http.send(request.build(), HttpResponse.BodyHandlers.ofString());
