@@ -106,6 +106,9 @@ final class LinkReceipts implements ReceiptWriter {
     if (promise == null) {
       return;
     }
+    if (promise.bindTo(client)) {
+      tag = promise.tag();
+    }
     slot = Request.NO_SLOT;
     writes = false;
     logsReply = true;
