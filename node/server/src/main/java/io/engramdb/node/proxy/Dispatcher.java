@@ -286,6 +286,7 @@ final class Dispatcher {
         return false;
       }
       timedOut.add(shard);
+      endpoint.timedOutRequests++;
     }
     fail(request, endpoint.primaries.unavailable(route));
     return true;
@@ -329,7 +330,11 @@ final class Dispatcher {
     for (int i = recoveries.size() - 1; i >= 0 && !client.isClosed(); i--) {
       switch (recoveries.get(i).advance(this)) {
         case ASKING -> {}
-        case ANSWERED -> settle(recoveries.remove(i));
+        case ANSWERED -> {
+          if (!LostMessages.mustWait(recoveries.get(i), endpoint.nowMs())) {
+            settle(recoveries.remove(i));
+          }
+        }
         case UNKNOWN -> client.abort();
       }
     }
@@ -342,12 +347,14 @@ final class Dispatcher {
       client.abort();
       return;
     }
+    endpoint.recoveredLinks++;
     for (Receipt receipt : recovery.receipts.values()) {
       // At most one has settings, because such a request is a barrier.
       if (receipt.settings().length > 0) {
         backends.share(receipt.settings());
       }
     }
+    LostMessages.publish(recovery);
     for (Request request : recovery.requests) {
       byte[] reply = replies.of(request);
       if (reply != null) {
