@@ -48,6 +48,11 @@ final class LinkReceipts implements ReceiptWriter {
   private long heartbeats;
   private boolean closed;
 
+  // The last command and its classes, because a pipeline tends to repeat one command.
+  private @Nullable CommandSpec classified;
+  private boolean classifiedWrites;
+  private boolean classifiedLogsReply;
+
   // These describe the current request.
   private int slot = Request.NO_SLOT;
   private boolean writes;
@@ -128,8 +133,13 @@ final class LinkReceipts implements ReceiptWriter {
   }
 
   private void include(CommandSpec spec) {
-    writes |= !Policies.isRepeatable(spec) && ReceiptRules.covers(spec);
-    logsReply &= ReceiptRules.mayLogReply(spec);
+    if (!spec.equals(classified)) {
+      classified = spec;
+      classifiedWrites = !Policies.isRepeatable(spec) && ReceiptRules.covers(spec);
+      classifiedLogsReply = ReceiptRules.mayLogReply(spec);
+    }
+    writes |= classifiedWrites;
+    logsReply &= classifiedLogsReply;
   }
 
   /** Counts a reply, which is the end of the session's output and gets its header next. */

@@ -121,11 +121,16 @@ final class Request {
     if (database != 0 && spec != null && spec.usesDatabase()) {
       return DatabaseSlots.of(database);
     }
+    if (spec == null || !spec.acceptsWords(args.count())) {
+      return NO_SLOT;
+    }
+    int first = spec.firstKeyPlace(args);
+    if (spec.hasOneSlot() && first > 0 && first < args.count()) {
+      return SlotHash.slotOf(args, first);
+    }
     int[] common = {NO_SLOT};
-    if (spec != null && spec.acceptsWords(args.count())) {
-      for (KeySpec keys : spec.keys()) {
-        keys.visit(args, place -> common[0] = combine(common[0], SlotHash.slotOf(args, place)));
-      }
+    for (KeySpec keys : spec.keys()) {
+      keys.visit(args, place -> common[0] = combine(common[0], SlotHash.slotOf(args, place)));
     }
     return common[0];
   }
