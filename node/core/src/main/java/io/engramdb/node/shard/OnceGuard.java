@@ -17,6 +17,7 @@ import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.ValueType;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the marker of a transaction with ONCE that runs on this shard. */
 @NullMarked
@@ -48,16 +49,11 @@ record OnceGuard(
     Queued command = once.command();
     executor.outcome().alwaysSync = true;
     try {
-      if (executor.refuseQueued(command.spec(), command.args(), client)
-          instanceof CommandError refusal) {
-        throw refusal;
-      }
+      throwIfPresent(executor.refuseQueued(command.spec(), command.args(), client));
       memory.require(command.args().sizeBytes());
       Entry marker = keyspaces.database(once.database()).find(command.args().copy(1));
       if (marker == null) {
-        if (stateCheck.refuseGrowth() instanceof CommandError refusal) {
-          throw refusal;
-        }
+        throwIfPresent(stateCheck.refuseGrowth());
         return false;
       }
       once.answer(contentOf(marker), reply);
@@ -68,6 +64,12 @@ record OnceGuard(
     executor.end(client);
     repeatSelects(once, client);
     return true;
+  }
+
+  private static void throwIfPresent(@Nullable CommandError refusal) {
+    if (refusal != null) {
+      throw refusal;
+    }
   }
 
   private byte[] contentOf(Entry marker) {

@@ -69,7 +69,8 @@ final class StateCheck {
   @Nullable CommandError refuse(CommandSpec spec, ClientState client) {
     boolean grows = spec.isDenyOom() || (spec.isExec() && client.transaction.needsMemory());
     boolean follows = followsSource();
-    if (grows && refuseGrowth() instanceof CommandError full && !mayBeDuplicate(spec, client)) {
+    CommandError full = grows ? refuseGrowth() : null;
+    if (full != null && !mayBeDuplicate(spec, client)) {
       return full;
     }
     if (follows) {

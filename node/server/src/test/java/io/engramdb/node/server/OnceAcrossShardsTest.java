@@ -201,8 +201,8 @@ class OnceAcrossShardsTest {
   void aVeryLargeReplyIsNotKept(String key) throws IOException {
     int tooLarge = key.equals("a") ? 3 << 20 : 17 << 20;
     for (int bytes : List.of(1 << 20, tooLarge)) {
-      client.ask("SETRANGE %s %d x".formatted(key, bytes));
-      String commands = "ONCE {b}%d 600; INCR c; GETDEL %s".formatted(bytes, key);
+      client.ask("SETRANGE " + key + " " + bytes + " x");
+      String commands = "ONCE {b}" + bytes + " 600; INCR c; GETDEL " + key;
       String first = exec(client, commands);
       assertTrue(first.length() > bytes);
       String again = exec(client, commands);

@@ -111,7 +111,7 @@ class OnceFailoverTest {
     }
 
     private String insist(int number) throws Exception {
-      String commands = "MULTI; ONCE {b}%1$s:%2$d 600; INCR %1$s; TIME".formatted(key, number);
+      String commands = "MULTI; ONCE {b}%1$s:%2$s 600; INCR %1$s; TIME".formatted(key, number);
       String[] reply = {""};
       Eventually.holds(
           commands,

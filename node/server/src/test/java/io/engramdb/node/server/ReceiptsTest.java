@@ -131,10 +131,10 @@ class ReceiptsTest {
   @ValueSource(strings = {"{b}2", "a"})
   void commandsWithoutDataKeepTheirReplies(String other) throws Exception {
     String commands =
-        "MULTI; INCR b; INCR %s; ECHO x; PING x; TIME; WAIT 0 0; WAITAOF 0 0 0; UNWATCH; PUBLISH c"
+        "MULTI; INCR b; INCR " + other + "; ECHO x; PING x; TIME; WAIT 0 0; WAITAOF 0 0 0; UNWATCH; PUBLISH c"
             + " m; CLIENT SETNAME n; CLIENT GETNAME; CLIENT SETINFO LIB-NAME l; CLIENT ID; CLIENT"
             + " INFO; ACL WHOAMI; INFO stats; ROLE; COMMAND COUNT; PUBSUB NUMPAT; ECHO end";
-    check(client, commands.formatted(other), "+OK|" + "+QUEUED|".repeat(20));
+    check(client, commands, "+OK|" + "+QUEUED|".repeat(20));
     sendAndLose("EXEC", "$3|end|");
     relay.cut();
     String reply = client.reply();

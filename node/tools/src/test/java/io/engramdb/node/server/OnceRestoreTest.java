@@ -54,7 +54,7 @@ class OnceRestoreTest {
       assertTrue(restored > 0 && restored < TRANSACTIONS, "restored: " + restored);
       for (int i = 0; i < TRANSACTIONS; i++) {
         String reply = run(client, i);
-        assertTrue(reply.startsWith("*4|+OK|:%1$d|:%1$d|".formatted(i + 1)), reply);
+        assertTrue(reply.startsWith("*4|+OK|:%1$s|:%1$s|".formatted(i + 1)), reply);
         assertEquals(i < restored, reply.equals(replies.get(i)), reply);
       }
     }

@@ -242,8 +242,9 @@ final class QueuedCommands {
   private List<byte[]> piecesOf(Iterator<Answer> withData, Iterator<Answer> withoutData) {
     List<byte[]> pieces = new ArrayList<>(List.of(EncodedReply.header('*', items.size())));
     for (Item item : items) {
+      CommandError refusal = item.refusal();
       pieces.add(
-          item.refusal() instanceof CommandError refusal
+          refusal != null
               ? EncodedReply.error(refusal)
               : (item.runsInAttempt() ? withData : withoutData).next().reply());
     }
@@ -254,7 +255,8 @@ final class QueuedCommands {
   ClientRequest.Output outputOf(Result result) {
     return reply -> {
       if (result instanceof Skipped skipped) {
-        if (skipped.preview() instanceof Preview preview) {
+        Preview preview = skipped.preview();
+        if (preview != null) {
           // The reply tells the client that its SELECTs have run on this connection.
           preview.settings().applyTo(client);
         }
@@ -275,7 +277,8 @@ final class QueuedCommands {
     for (Item item : items) {
       Invocation command = item.command();
       Answer early = item.isWithoutData() && previewed.hasNext() ? previewed.next() : null;
-      if (item.refusal() instanceof CommandError refusal) {
+      CommandError refusal = item.refusal();
+      if (refusal != null) {
         reply.error(refusal);
       } else if (item.runsInAttempt()) {
         write(command, withData.next(), reply);

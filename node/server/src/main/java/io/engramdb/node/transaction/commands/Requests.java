@@ -90,7 +90,8 @@ public final class Requests {
   }
 
   private CompletableFuture<ClientRequest.Output> transaction(QueuedCommands commands) {
-    if (commands.refusal() instanceof CommandError refusal) {
+    CommandError refusal = commands.refusal();
+    if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
     return run(
