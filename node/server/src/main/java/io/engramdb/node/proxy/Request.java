@@ -124,8 +124,8 @@ final class Request {
     if (spec == null || !spec.acceptsWords(args.count())) {
       return NO_SLOT;
     }
-    int first = spec.firstKeyPlace(args);
-    if (spec.hasOneSlot() && first > 0 && first < args.count()) {
+    int first = spec.hasOneSlot() ? spec.likelyKeyPlace(args) : -1;
+    if (first > 0 && first < args.count()) {
       return SlotHash.slotOf(args, first);
     }
     int[] common = {NO_SLOT};
