@@ -176,7 +176,12 @@ final class SnapshotRun {
     long verifiesUpToBytes = slots == null ? pauseAtBytes + pauseAtBytes / 2 : 0;
     stream =
         new SnapshotStream(
-            directory, settings.writer(), guard, pauseAtBytes, verifiesUpToBytes, this::stopIfCancelled);
+            directory,
+            settings.writer(),
+            guard,
+            pauseAtBytes,
+            verifiesUpToBytes,
+            this::stopIfCancelled);
     // Neither compressed nor summed: that would be the shard's time. The newer version only where
     // it
     // is needed: fewer servers read it.

@@ -2,7 +2,6 @@ package io.engramdb.node.server;
 
 import com.sun.management.GcInfo;
 import io.engramdb.node.base.HeapPacer;
-import java.lang.management.MemoryUsage;
 import io.engramdb.node.commands.ShardServices;
 import io.engramdb.node.metrics.CommandStats;
 import io.engramdb.node.metrics.NodeMetrics;
@@ -16,6 +15,7 @@ import io.engramdb.node.net.RespServer;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardScheduler;
+import java.lang.management.MemoryUsage;
 
 /** A shard's metrics, health pages and stall detection. */
 record MonitoringAssembly(MonitoringPages pages, StallWatchdog watchdog, CollectorPauses pauses) {

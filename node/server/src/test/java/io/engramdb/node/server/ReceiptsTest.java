@@ -131,7 +131,9 @@ class ReceiptsTest {
   @ValueSource(strings = {"{b}2", "a"})
   void commandsWithoutDataKeepTheirReplies(String other) throws Exception {
     String commands =
-        "MULTI; INCR b; INCR " + other + "; ECHO x; PING x; TIME; WAIT 0 0; WAITAOF 0 0 0; UNWATCH; PUBLISH c"
+        "MULTI; INCR b; INCR "
+            + other
+            + "; ECHO x; PING x; TIME; WAIT 0 0; WAITAOF 0 0 0; UNWATCH; PUBLISH c"
             + " m; CLIENT SETNAME n; CLIENT GETNAME; CLIENT SETINFO LIB-NAME l; CLIENT ID; CLIENT"
             + " INFO; ACL WHOAMI; INFO stats; ROLE; COMMAND COUNT; PUBSUB NUMPAT; ECHO end";
     check(client, commands, "+OK|" + "+QUEUED|".repeat(20));
