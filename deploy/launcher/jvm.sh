@@ -197,6 +197,8 @@ select_flags() {
       [ "$heap" != auto ] || heap=64m
       flags+=(
         -XX:+UseSerialGC -Xms8m "-Xmx$heap" -XX:NewSize=4m -XX:NewRatio=7
+        # The budget bounds the clients' sockets, but those of the links come on top.
+        "-XX:MaxDirectMemorySize=$((2 * $(size_mb "$heap")))m"
         -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:CICompilerCount=2
         -Dio.netty.leakDetection.level=disabled
         -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,8 @@ public final class LinkDialer implements Link.Dialer {
   private final byte[] scratch = new byte[RequestInput.MAX_READ_BYTES];
   private final Function<String, CompletableFuture<List<InetAddress>>> resolver;
 
+  private @Nullable ReadSizer readSizer;
+
   public LinkDialer(
       RespServer server,
       EventLoop loop,
@@ -52,6 +55,11 @@ public final class LinkDialer implements Link.Dialer {
     this.loop = loop;
     this.pages = pages;
     this.tls = tls;
+  }
+
+  /** Makes new links read in small pieces while the condition holds. */
+  public void shrinkReadsWhile(BooleanSupplier memoryIsScarce) {
+    readSizer = new ReadSizer(memoryIsScarce);
   }
 
   @Override
@@ -94,6 +102,7 @@ public final class LinkDialer implements Link.Dialer {
         .disableResolver()
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, last ? null : NEXT_ADDRESS_MS)
         .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, readSizer)
         .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, ReplyOutput.CHANNEL_BYTES)
         .handler(

@@ -33,6 +33,11 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   /** Memory beyond this is requested from the budget. */
   private static final int SMALL_BYTES = 8 << 10;
 
+  /** These replace SMALL_BYTES and OUTPUT_BYTES in a sidecar whose memory is short. */
+  private static final int SIDECAR_SMALL_BYTES = 512;
+
+  private static final int SIDECAR_OUTPUT_BYTES = 8 << 10;
+
   /** A request that waits longer than this is not just waiting for a new link. */
   private static final long CONNECT_MS = 100;
 
@@ -241,7 +246,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     long splitBytes = planner.splitBytes(operation);
     long transactionBytes = planner.inTransaction() ? planner.heapBytes() : 0;
     boolean grows =
-        argumentBytes + splitBytes > SMALL_BYTES
+        isLargeRequest(argumentBytes + splitBytes)
             || (transactionBytes > SMALL_BYTES
                 && (operation.spec == null || TransactionState.queues(operation.spec)));
     if (!grows) {
@@ -251,6 +256,11 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     wantedBytes = 2 * argumentBytes + splitBytes + transactionBytes;
     account();
     return askForTurn();
+  }
+
+  private boolean isLargeRequest(long bytes) {
+    return bytes > SMALL_BYTES
+        || (gate != null && bytes > SIDECAR_SMALL_BYTES && endpoint.memory.areRequestsScarce());
   }
 
   private Verdict askForTurn() {
@@ -287,10 +297,12 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   private void account() {
+    SidecarMemory sidecar = endpoint.memory.sidecar;
+    long socketBytes = sidecar == null ? 0 : sidecar.socketBytes(dispatcher.backends.all.size());
     memory.update(
         order.requestBytes(),
         order.bufferedBytes(),
-        mirror.heapBytes() + planner.heapBytes() + dispatcher.heapBytes());
+        socketBytes + mirror.heapBytes() + planner.heapBytes() + dispatcher.heapBytes());
   }
 
   private void answer(Operation operation, byte[] reply) {
@@ -442,7 +454,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   private void serveLinks() {
-    slowReader = connection.unsentBytes() > OUTPUT_BYTES + connection.outputAllowanceBytes();
+    slowReader = isSlowReader();
     Operation head = order.head();
     waitsToCollect = !mayCollect(head);
     // An unsent head may wait until all other replies are in.
@@ -457,6 +469,20 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
       backend.link.pause(backend.paused);
       backend.link.flush();
     }
+  }
+
+  private boolean isSlowReader() {
+    long bytes = connection.unsentBytes() - connection.outputAllowanceBytes();
+    SidecarMemory sidecar = endpoint.memory.sidecar;
+    if (sidecar != null
+        && bytes > SIDECAR_OUTPUT_BYTES
+        && bytes <= OUTPUT_BYTES
+        && sidecar.areRepliesScarce()) {
+      // The socket reports no progress below its own, higher limit.
+      endpoint.retrySoon(this);
+      return true;
+    }
+    return bytes > OUTPUT_BYTES;
   }
 
   private boolean isLarge(long bufferedBytes) {

@@ -25,6 +25,9 @@ interface EndpointHost {
 
   MemoryBudget budget();
 
+  /** Null on a node. */
+  @Nullable SidecarMemory sidecarMemory();
+
   NodeMetrics metrics();
 
   @Nullable CommandSpec resolve(Args args);

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +19,9 @@ final class EndpointMemory {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointMemory.class);
   private static final int WINDOW_BYTES = 2 << 20;
   private static final int SCARCE_WINDOW_BYTES = 8 << 10;
-  private static final int CLIENT_BYTES = 2048;
+  static final int CLIENT_BYTES = 2048;
 
-  /** A client that holds less is never disconnected. */
+  /** A client that holds less is never disconnected by a node. */
   private static final int MODEST_BYTES = 64 << 10;
 
   /** The budget is checked each time that clients have grown by this much. */
@@ -28,6 +29,9 @@ final class EndpointMemory {
 
   final MemoryQueues queues;
   final MemoryBudget budget;
+
+  /** Null on a node. */
+  final @Nullable SidecarMemory sidecar;
 
   private final NodeMetrics metrics;
   private final Set<Share> shares = new HashSet<>();
@@ -78,9 +82,14 @@ final class EndpointMemory {
   }
 
   EndpointMemory(
-      MemoryBudget budget, NodeMetrics metrics, LongSupplier clock, LongSupplier timeoutMs) {
+      MemoryBudget budget,
+      @Nullable SidecarMemory sidecar,
+      NodeMetrics metrics,
+      LongSupplier clock,
+      LongSupplier timeoutMs) {
     queues = new MemoryQueues(budget, clock, timeoutMs);
     this.budget = budget;
+    this.sidecar = sidecar;
     this.metrics = metrics;
     budget.track(Use.REQUESTS, queues::requestBytes);
     budget.track(Use.REPLIES, queues::replyBytes);
@@ -101,7 +110,11 @@ final class EndpointMemory {
 
   /** How much the unanswered requests of one client may take before its next one waits. */
   int windowBytes() {
-    return queues.requestBytes() > budget.overdraftBytes() ? SCARCE_WINDOW_BYTES : WINDOW_BYTES;
+    return areRequestsScarce() ? SCARCE_WINDOW_BYTES : WINDOW_BYTES;
+  }
+
+  boolean areRequestsScarce() {
+    return queues.requestBytes() > budget.overdraftBytes();
   }
 
   boolean fits(long bytes) {
@@ -115,6 +128,12 @@ final class EndpointMemory {
     }
   }
 
+  private long modestBytes() {
+    return sidecar == null
+        ? MODEST_BYTES
+        : Math.min(MODEST_BYTES, sidecar.shareBytes(shares.size()));
+  }
+
   void enforce() {
     if (uncheckedBytes < CHECK_BYTES) {
       return;
@@ -124,7 +143,7 @@ final class EndpointMemory {
         || budget.usedBytes(Use.SOCKETS) > budget.socketLimitBytes()) {
       Share largest =
           shares.stream().max(Comparator.comparingLong(share -> share.total)).orElse(null);
-      if (largest == null || largest.total < MODEST_BYTES) {
+      if (largest == null || largest.total < modestBytes()) {
         return;
       }
       if (largest.dropReplies.getAsBoolean()) {

@@ -93,7 +93,9 @@ public final class EndpointService implements SessionFactory {
     spans = new SpanSupport(this);
     primaries = new Primaries(this::nowMs);
     MemoryBudget budget = host.budget();
-    memory = new EndpointMemory(budget, host.metrics(), this::nowMs, host::timeoutMs);
+    memory =
+        new EndpointMemory(
+            budget, host.sidecarMemory(), host.metrics(), this::nowMs, host::timeoutMs);
     scripts = new ScriptTexts(budget.queueLimitBytes(SCRIPT_BYTES));
     budget.track(Use.CLIENTS, scripts::heapBytes);
     scriptReach = new ScriptReach(this);

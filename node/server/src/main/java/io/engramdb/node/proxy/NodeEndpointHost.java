@@ -66,6 +66,11 @@ record NodeEndpointHost(
   }
 
   @Override
+  public @Nullable SidecarMemory sidecarMemory() {
+    return null;
+  }
+
+  @Override
   public NodeMetrics metrics() {
     return shard().metrics();
   }

@@ -210,6 +210,10 @@ final class ReplyOrder {
 
   void release() {
     released = true;
+    // The budget counts these as free now, but the links refer to them until they have closed.
+    for (Operation next = head; next != null; next = next.next) {
+      discard(next);
+    }
     out.release();
     head = null;
     tail = null;

@@ -49,7 +49,7 @@ public final class SidecarHost implements EndpointHost {
       RespServer server,
       Link.Dialer dialer,
       ReplyPages pages,
-      MemoryBudget budget,
+      SidecarMemory memory,
       NodeMetrics metrics,
       List<Endpoint> seeds) {}
 
@@ -84,7 +84,7 @@ public final class SidecarHost implements EndpointHost {
   public SidecarStatus status() {
     List<Route> routes = routes();
     NodeMetrics metrics = parts.metrics();
-    MemoryBudget budget = parts.budget();
+    MemoryBudget budget = budget();
     return new SidecarStatus(
         watcher.hasAnswerWithin(Math.max(timeoutMs, DEFAULT_TIMEOUT_MS)) ? null : watcher.problem(),
         watcher.liveLinks(),
@@ -170,7 +170,12 @@ public final class SidecarHost implements EndpointHost {
 
   @Override
   public MemoryBudget budget() {
-    return parts.budget();
+    return parts.memory().budget();
+  }
+
+  @Override
+  public SidecarMemory sidecarMemory() {
+    return parts.memory();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.Workers;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -49,19 +50,7 @@ record EndpointAssembly(RelayHost host, @Nullable EndpointService sessions) {
                     scan -> Workers.SYSTEM.start("receipts", scan),
                     () -> configuration.flag("endpoint-receipts"),
                     configuration.number("endpoint-port") != 0 && !context.isSnapshotter())));
-    UntrustedLinks untrusted =
-        new UntrustedLinks(
-            host,
-            new UntrustedLinks.Parts(
-                message -> broadcast(storage, peers, message),
-                configuration::text,
-                new SharedParameters(configuration)::byName));
-    clients
-        .sessions()
-        .onHandshake(
-            (connection, peer, request) ->
-                host.accepts(connection, peer, request)
-                    || untrusted.accepts(connection, peer, request));
+    acceptLinks(host, clients, configuration, message -> broadcast(storage, peers, message));
     MemberNames names = new MemberNames(() -> storage.members().now().members(), peers.news());
     context.tasks().add(names::refresh);
     if (configuration.number("endpoint-port") == 0 || context.isSnapshotter()) {
@@ -93,6 +82,24 @@ record EndpointAssembly(RelayHost host, @Nullable EndpointService sessions) {
             loop)
         .thenApply(service -> new EndpointAssembly(host, service))
         .join();
+  }
+
+  private static void acceptLinks(
+      RelayHost host,
+      ClientAssembly clients,
+      Configuration configuration,
+      Consumer<byte[]> broadcast) {
+    UntrustedLinks untrusted =
+        new UntrustedLinks(
+            host,
+            new UntrustedLinks.Parts(
+                broadcast, configuration::text, new SharedParameters(configuration)::byName));
+    clients
+        .sessions()
+        .onHandshake(
+            (connection, peer, request) ->
+                host.accepts(connection, peer, request)
+                    || untrusted.accepts(connection, peer, request));
   }
 
   private static void broadcast(StorageAssembly storage, PeerAssembly peers, byte[] message) {

@@ -18,6 +18,7 @@ import io.engramdb.node.net.SessionFactory;
 import io.engramdb.node.net.TlsContexts;
 import io.engramdb.node.net.TlsSettings;
 import io.engramdb.node.proxy.SidecarHost;
+import io.engramdb.node.proxy.SidecarMemory;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,15 +68,18 @@ public final class SidecarRuntime implements AutoCloseable {
     tls = clientTls(settings.clientTls());
     SidecarSettings.Tls clusterTls = settings.clusterTls();
     LinkDialer.Tls linkTls = clusterTls == null ? () -> null : new SidecarLinkTls(clusterTls);
-    MemoryBudget budget = new MemoryBudget(heapBytes);
+    // The launcher gives an eighth of the heap to the young generation.
+    MemoryBudget budget = new MemoryBudget(heapBytes / 8 * 7);
     NodeMetrics metrics = new NodeMetrics();
     ReplyPages replyPages = new ReplyPages(new CommandMemory(budget));
-    server = newServer(settings, budget, metrics);
+    SidecarMemory memory = new SidecarMemory(budget, tls != null, clusterTls != null);
+    server = newServer(settings, memory, metrics);
     EventLoop loop = threads.loop().next();
     LinkDialer dialer = new LinkDialer(server, loop, replyPages, linkTls, MemberNames::resolve);
+    dialer.shrinkReadsWhile(memory::areRepliesScarce);
     SidecarHost.Parts parts =
         new SidecarHost.Parts(
-            threads.scheduler(), server, dialer, replyPages, budget, metrics, settings.seeds());
+            threads.scheduler(), server, dialer, replyPages, memory, metrics, settings.seeds());
     SidecarHost host = CompletableFuture.supplyAsync(() -> new SidecarHost(parts), loop).join();
     pages = new SidecarPages(loop, host::status, this::certificateExpiry);
     bind(settings, host.sessions());
@@ -107,7 +111,9 @@ public final class SidecarRuntime implements AutoCloseable {
     return tls == null ? null : tls.expiry();
   }
 
-  private RespServer newServer(SidecarSettings settings, MemoryBudget budget, NodeMetrics metrics) {
+  private RespServer newServer(
+      SidecarSettings settings, SidecarMemory memory, NodeMetrics metrics) {
+    MemoryBudget budget = memory.budget();
     ConnectionLimits defaults = ConnectionLimits.DEFAULT;
     RespServer created =
         new RespServer(
@@ -123,7 +129,7 @@ public final class SidecarRuntime implements AutoCloseable {
                 error -> ProcessEnd.fatal("the event loop failed", error),
                 budget),
             new ConnectionLimits(
-                settings.maxClients(),
+                settings.maxClients() == 0 ? memory.defaultMaxClients() : settings.maxClients(),
                 defaults.idleTimeoutSeconds(),
                 defaults.keepAliveSeconds(),
                 budget.valueLimitBytes() + REQUEST_EXTRA_BYTES,
@@ -150,7 +156,8 @@ public final class SidecarRuntime implements AutoCloseable {
     if (settings.metricsPort() != 0) {
       http = new HttpEndpoint(settings.metricsBind(), settings.metricsPort(), pages.byPath());
     }
-    LOG.info("Accepting clients on port {}", settings.port());
+    LOG.info(
+        "Accepting clients on port {}, at most {}", settings.port(), server.limits().maxClients());
   }
 
   /** Takes no more requests, and ends each connection after its last reply. */

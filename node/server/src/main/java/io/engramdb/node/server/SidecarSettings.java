@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The flags of {@code engram endpoint}.
  *
  * @param bind words as in the directive {@code bind}
+ * @param maxClients 0 for as many as the heap holds
  * @param metricsPort 0 for none
  * @param clientTls null for plain connections from clients
  * @param clusterTls null for plain connections to the nodes

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -117,6 +118,29 @@ class SidecarTest {
     }
   }
 
+  @Test
+  void manySlowReadersLeaveTheirRepliesOnThePrimary() throws Exception {
+    String value = "x".repeat(1 << 20);
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode node = cluster.addShard("0-16383", 1).getFirst();
+      cluster.start();
+      try (TestSidecar sidecar = new TestSidecar(node.port, HEAP_BYTES)) {
+        RespSocket writer = cluster.connect(sidecar.port);
+        writer.send(Pipelines.set("k", value));
+        assertEquals("+OK|", writer.reply());
+        List<RespSocket> readers = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+          readers.add(cluster.connect(sidecar.port));
+          readers.getLast().send("GET k\r\n");
+        }
+        node.await("INFO commandstats", "cmdstat_get:calls=300,");
+        for (RespSocket reader : readers) {
+          assertEquals(value.length() + "$1048576||".length(), reader.reply().length());
+        }
+      }
+    }
+  }
+
   private static RespSocket connectFrom(String address, TestSidecar sidecar) throws IOException {
     return new RespSocket(
         new Socket(
@@ -130,7 +154,7 @@ class SidecarTest {
     TxLogConfig.Tls ann = authority.issue("ann", "/CN=ann", 1);
     int tlsPort = FreePorts.one();
     try (TestCluster cluster = new TestCluster(root)) {
-      TestNode node = cluster.addShard("0-16383", 1).getFirst();
+      cluster.addShard("0-16383", 1);
       cluster.start(
           "tls-port " + tlsPort,
           "tls-auth-clients yes",

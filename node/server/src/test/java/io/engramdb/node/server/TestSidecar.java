@@ -33,7 +33,7 @@ final class TestSidecar implements AutoCloseable {
     runtime =
         new SidecarRuntime(
             new SidecarSettings(
-                seeds, List.of(host), port, 10_000, host, metricsPort, clientTls, clusterTls),
+                seeds, List.of(host), port, 0, host, metricsPort, clientTls, clusterTls),
             heapBytes);
   }
 

@@ -54,8 +54,11 @@ final class EndpointCommand implements Callable<Integer> {
       description = "where to listen; separate several by commas (default: loopback)")
   String bind = "127.0.0.1,-::1";
 
-  @Option(names = "--maxclients", paramLabel = "N", description = "most clients (default: 10000)")
-  int maxClients = 10_000;
+  @Option(
+      names = "--maxclients",
+      paramLabel = "N",
+      description = "most clients (default: as many as the heap holds)")
+  @Nullable Integer maxClients;
 
   @Option(
       names = "--metrics-port",
@@ -110,7 +113,7 @@ final class EndpointCommand implements Callable<Integer> {
         metricsPort >= 0 && metricsPort <= MAX_PORT,
         "--metrics-port must be from 0 to " + MAX_PORT);
     require(metricsPort != port, "--metrics-port must differ from --port");
-    require(maxClients >= 1, "--maxclients must be at least 1");
+    require(maxClients == null || maxClients >= 1, "--maxclients must be at least 1");
     List<String> addresses = Stream.of(bind.split(",", -1)).map(String::strip).toList();
     require(!addresses.contains("") && !addresses.contains("-"), "--bind has an empty address");
     require(!metricsBind.isBlank(), "--metrics-bind has an empty address");
@@ -130,7 +133,7 @@ final class EndpointCommand implements Callable<Integer> {
             .toList(),
         addresses,
         port,
-        maxClients,
+        maxClients == null ? 0 : maxClients,
         metricsBind,
         metricsPort,
         serverCertificate == null
