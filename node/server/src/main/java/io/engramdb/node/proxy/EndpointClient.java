@@ -298,11 +298,13 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private void account() {
     SidecarMemory sidecar = endpoint.memory.sidecar;
-    long socketBytes = sidecar == null ? 0 : sidecar.socketBytes(dispatcher.backends.all.size());
+    if (sidecar != null) {
+      memory.updateSocketHeap(sidecar.socketBytes(dispatcher.backends.all.size()));
+    }
     memory.update(
         order.requestBytes(),
         order.bufferedBytes(),
-        socketBytes + mirror.heapBytes() + planner.heapBytes() + dispatcher.heapBytes());
+        mirror.heapBytes() + planner.heapBytes() + dispatcher.heapBytes());
   }
 
   private void answer(Operation operation, byte[] reply) {

@@ -48,6 +48,7 @@ final class EndpointMemory {
     private long state;
     private long socket;
     private long total;
+    private long socketHeap;
     private boolean closed;
 
     private Share(Connection connection, BooleanSupplier dropReplies, Runnable disconnect) {
@@ -74,7 +75,16 @@ final class EndpointMemory {
       socket = newSocket;
     }
 
+    /** Counts as data, so that waiting requests get only half of the memory that is left. */
+    void updateSocketHeap(long bytes) {
+      if (!closed) {
+        budget.charge(Use.DATA, bytes - socketHeap);
+        socketHeap = bytes;
+      }
+    }
+
     void close() {
+      updateSocketHeap(0);
       closed = true;
       set(0, 0, 0, 0);
       shares.remove(this);

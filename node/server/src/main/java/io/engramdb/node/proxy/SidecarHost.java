@@ -250,9 +250,10 @@ public final class SidecarHost implements EndpointHost {
     return null;
   }
 
+  /** An early client's first request must not meet the limits that apply before a login. */
   @Override
   public boolean isOpen() {
-    return flag(SidecarView.OPEN) && !watcher.needsLogin();
+    return (routes().isEmpty() || flag(SidecarView.OPEN)) && !watcher.needsLogin();
   }
 
   /** Where the answer matters, a {@link CheckedPlan} asks a primary. */
