@@ -1,6 +1,7 @@
 """A Celery producer and worker; ../README.md describes the protocol."""
 
 import os
+import sys
 import threading
 
 from celery import Celery, signals
@@ -19,4 +20,4 @@ def start_producer(**_: object) -> None:
 
 
 signals.worker_ready.connect(start_producer)
-app.worker_main(["worker", "--concurrency=1", "--hostname", os.environ["QUEUE"]])
+app.worker_main(["worker", "--hostname", os.environ["QUEUE"], *sys.argv[1:]])

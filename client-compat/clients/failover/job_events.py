@@ -3,7 +3,7 @@
 import itertools
 import os
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 
 def report(event: str, detail: object) -> None:
@@ -22,12 +22,23 @@ def work(number: int) -> None:
     report("finished", number)
 
 
-def produce(enqueue: Callable[[int], object]) -> None:
+def paced_numbers() -> Iterator[int]:
     for number in itertools.count():
         pass_gate("PRODUCER_GATE", number)
+        yield number
+        time.sleep(0.1)
+
+
+def ordered_numbers() -> Iterator[int]:
+    # A forked worker closes sys.stdin, and would wait for the lock of this thread's read.
+    with open(0, closefd=False) as lines:
+        yield from map(int, lines)
+
+
+def produce(enqueue: Callable[[int], object]) -> None:
+    for number in ordered_numbers() if "ON_DEMAND" in os.environ else paced_numbers():
         try:
             enqueue(number)
             report("queued", number)
         except Exception as error:
             report("failed", error)
-        time.sleep(0.1)

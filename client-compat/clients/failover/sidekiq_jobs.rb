@@ -1,6 +1,7 @@
 # frozen_string_literal: true
 
 $stdout.sync = true
+Sidekiq.logger.level = Logger::WARN
 
 def pass_gate(name, number)
   sleep 0.02 while number >= 5 && !File.exist?(ENV.fetch(name))
@@ -18,10 +19,16 @@ class Work
   end
 end
 
-Thread.new do
+paced_numbers = Enumerator.new do |numbers|
   0.step do |number|
     sleep 0.1
     pass_gate('PRODUCER_GATE', number)
+    numbers << number
+  end
+end
+
+Thread.new do
+  (ENV.key?('ON_DEMAND') ? $stdin.each_line.lazy.map(&:to_i) : paced_numbers).each do |number|
     Work.perform_async(number)
     print "queued #{number}\n"
   rescue StandardError => e

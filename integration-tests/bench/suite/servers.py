@@ -343,6 +343,14 @@ class EngramZones(Server):
         role = resp.info(self.port, "replication")["role"]
         return role == "master" and resp.answers(self.port, "SET", "started", "yes")
 
+    def ports(self) -> list[int]:
+        """The client ports, the primary's first."""
+        return list(self._ports)
+
+    def kill_primary(self) -> None:
+        """The roles are unknown until `start_missing`."""
+        os.kill(self._pids.pop(0), signal.SIGKILL)
+
     def kill_replica(self) -> int:
         """Ends one at once; gives its port."""
         os.kill(self._pids.pop(), signal.SIGKILL)

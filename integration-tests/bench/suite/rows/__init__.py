@@ -19,9 +19,11 @@ from .hashes import hashes, save
 from .indexes import indexes
 from .lag import lag
 from .large_values import large_values
+from .links import links
 from .moves import moves
 from .regions import regions
 from .restart import restart
+from .sidecar import sidecar
 from .sockets import io_threads
 from .sweep import sweep
 from .text import text
@@ -74,6 +76,8 @@ ROWS = [
     Row("indexes", "a large text index: FT.ALTER, a restart, an export", indexes),
     Row("etcd", "three zones vs three nodes of etcd", quorum.etcd, ("etcd", "etcdctl")),
     Row("endpoint", "the endpoint and twemproxy vs the direct port", endpoint, ("nutcracker",)),
+    Row("sidecar", "engram endpoint vs twemproxy: rate and size", sidecar, ("nutcracker",)),
+    once("links", "recovery of 10,000 endpoint links after a kill vs two", links),
     Row("transactions", "across shards vs on one; atomic MGET and MSET vs split", transactions),
     Row("largevalues", "a small write across shards to 40 MB vs to 40 KB", large_values),
     Row("mget", "an atomic MGET of 100 keys beside writers vs split", wide_reads),

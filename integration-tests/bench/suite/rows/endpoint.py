@@ -6,27 +6,13 @@ from .. import resp
 from ..clients import GET, SET, fill_strings
 from ..context import Context
 from ..lines import Line, Target
-from ..processes import Child, await_true, free_ports
+from ..processes import free_ports
+from ..proxies import nutcracker
 from ..rounds import Side
-from ..servers import START_SECONDS, EngramZones, Front, Server
+from ..servers import EngramZones, Front
 from ..sizes import KEYS, NODES
 
 PIPELINE = 16
-
-
-def nutcracker(context: Context, cluster: Server) -> Front:
-    directory = context.disk()
-    port = free_ports(2)
-    file = directory / "nutcracker.yml"
-    file.write_text(
-        f"pool:\n  listen: 127.0.0.1:{port}\n  redis: true\n"
-        f"  servers:\n    - 127.0.0.1:{cluster.port}:1\n"
-    )
-    command = ["nutcracker", "-c", str(file), "-a", "127.0.0.1", "-s", str(port + 1)]
-    child = Child("nutcracker", command, directory / "output")
-    context.callback(child.stop)
-    await_true(lambda: resp.answers(port, "PING"), "nutcracker answers", START_SECONDS, child)
-    return Front("nutcracker", port, cluster, child)
 
 
 def endpoint(context: Context) -> list[Line]:

@@ -6,6 +6,7 @@ import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Running programs of {@code clients/failover}, which report events as lines of output. */
@@ -38,14 +40,29 @@ final class ClientPrograms implements AutoCloseable {
     return ExternalClientsTest.clients().resolve("failover").resolve(file);
   }
 
-  static List<String> python(String file) {
-    return List.of(ExternalClientsTest.PYTHON, "-B", source(file).toString());
+  static List<String> python(String file, String... arguments) {
+    Stream<String> program = Stream.of(ExternalClientsTest.PYTHON, "-B", source(file).toString());
+    return Stream.concat(program, Stream.of(arguments)).toList();
   }
 
   static List<String> node(String file) throws IOException {
     Path installed = ExternalClientsTest.nodeClients().resolve(file);
     Files.copy(source(file), installed, StandardCopyOption.REPLACE_EXISTING);
     return List.of("node", installed.toString());
+  }
+
+  /** The producer and workers of a job queue. Only Sidekiq and Celery can have several workers. */
+  static List<String> jobs(String library, String queue, int workers) throws IOException {
+    return switch (library) {
+      case "bullmq" -> node("bullmq-jobs.mjs");
+      case "rq" -> python("rq_jobs.py");
+      case "celery" -> python("celery_jobs.py", "--concurrency=" + workers);
+      case "sidekiq" -> {
+        String source = source("sidekiq_jobs.rb").toString();
+        yield List.of("sidekiq", "-c", "" + workers, "-q", queue, "-q", "default", "-r", source);
+      }
+      default -> throw new IllegalArgumentException(library);
+    };
   }
 
   void start(String name, List<String> command, Map<String, String> environment)
@@ -56,6 +73,15 @@ final class ClientPrograms implements AutoCloseable {
             .redirectOutput(directory.resolve(name).toFile());
     builder.environment().putAll(environment);
     processes.put(name, builder.start());
+  }
+
+  /** Writes lines to a program's standard input. */
+  void send(String name, List<String> lines) throws IOException {
+    Writer input = processes.get(name).outputWriter(StandardCharsets.UTF_8);
+    for (String line : lines) {
+      input.write(line + "\n");
+    }
+    input.flush();
   }
 
   Set<String> names() {

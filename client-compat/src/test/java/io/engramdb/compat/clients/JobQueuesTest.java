@@ -146,18 +146,7 @@ class JobQueuesTest {
       String queue = kind + "-" + library;
       Map<String, String> environment = new HashMap<>(settings);
       environment.put("QUEUE", queue);
-      programs.start(queue, command(library, queue), environment);
+      programs.start(queue, ClientPrograms.jobs(library, queue, 1), environment);
     }
-  }
-
-  private static List<String> command(String library, String queue) throws IOException {
-    return switch (library) {
-      case "bullmq" -> ClientPrograms.node("bullmq-jobs.mjs");
-      case "sidekiq" -> {
-        String source = ClientPrograms.source("sidekiq_jobs.rb").toString();
-        yield List.of("sidekiq", "-c", "1", "-q", queue, "-q", "default", "-r", source);
-      }
-      default -> ClientPrograms.python(library + "_jobs.py");
-    };
   }
 }

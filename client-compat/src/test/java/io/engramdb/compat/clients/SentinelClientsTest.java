@@ -116,7 +116,7 @@ class SentinelClientsTest {
                 .collect(Collectors.joining(";"));
         programs.start(
             "celery",
-            ClientPrograms.python("celery_jobs.py"),
+            ClientPrograms.jobs("celery", "jobs", 1),
             Map.of("REDIS_URL", url, "QUEUE", "jobs", "PRODUCER_GATE", "/", "WORKER_GATE", "/"));
       }
       awaitProgress(programs);
