@@ -63,7 +63,7 @@ public final class SoakMain {
           certificate == null
               ? List.of(
                   new Bank(testbed),
-                  new EndpointCounters(testbed),
+                  new EndpointCounters(testbed, directory),
                   new AsyncWriters(testbed),
                   new ChangeReader(testbed, directory),
                   new DocumentClients(testbed),
