@@ -38,6 +38,7 @@ public final class LinkDialer implements Link.Dialer {
   private final EventLoop loop;
   private final ReplyPages pages;
   private final Tls tls;
+  private final ConnectQueue queue;
   private final byte[] scratch = new byte[RequestInput.MAX_READ_BYTES];
   private final Function<String, CompletableFuture<List<InetAddress>>> resolver;
 
@@ -52,6 +53,7 @@ public final class LinkDialer implements Link.Dialer {
     this.loop = loop;
     this.pages = pages;
     this.tls = tls;
+    queue = new ConnectQueue(loop);
   }
 
   @Override
@@ -80,6 +82,27 @@ public final class LinkDialer implements Link.Dialer {
   }
 
   private void connect(SocketLink link, String host, List<InetAddress> addresses, int port) {
+    boolean last = addresses.size() == 1;
+    InetSocketAddress address = new InetSocketAddress(addresses.getFirst(), port);
+    link.submit(
+        queue.attempt(
+            address,
+            attempt -> dial(link, host, address, last, attempt),
+            reason -> {
+              if (last) {
+                link.failed(reason);
+              } else {
+                connect(link, host, addresses.subList(1, addresses.size()), port);
+              }
+            }));
+  }
+
+  private void dial(
+      SocketLink link,
+      String host,
+      InetSocketAddress address,
+      boolean last,
+      ConnectQueue.Attempt attempt) {
     SslContext context;
     try {
       context = tls.current();
@@ -87,7 +110,6 @@ public final class LinkDialer implements Link.Dialer {
       link.failed(String.valueOf(e.getMessage()));
       return;
     }
-    boolean last = addresses.size() == 1;
     new Bootstrap()
         .group(loop)
         .channel(server.transport().socketChannel())
@@ -112,19 +134,17 @@ public final class LinkDialer implements Link.Dialer {
               @Override
               public void channelActive(ChannelHandlerContext active) {
                 if (context != null) {
-                  active.pipeline().addLast(context.newHandler(active.alloc(), host, port));
+                  active.pipeline().addLast(context.newHandler(active.alloc(), host, address.getPort()));
                 }
                 active.pipeline().addLast(link);
                 active.fireChannelActive();
               }
             })
-        .connect(new InetSocketAddress(addresses.getFirst(), port))
+        .connect(address)
         .addListener(
             result -> {
-              if (!result.isSuccess() && last) {
-                link.failed(String.valueOf(result.cause().getMessage()));
-              } else if (!result.isSuccess()) {
-                connect(link, host, addresses.subList(1, addresses.size()), port);
+              if (!result.isSuccess()) {
+                attempt.failed(String.valueOf(result.cause().getMessage()));
               }
             });
   }

@@ -31,6 +31,7 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
   private final Resp2ReplyWriter writer = new Resp2ReplyWriter();
   private @Nullable ChannelHandlerContext context;
   private @Nullable ReplyOutput output;
+  private ConnectQueue.@Nullable Attempt attempt;
   private boolean paused;
   private boolean halfCloseDue;
   private boolean closed;
@@ -41,6 +42,21 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
     this.scratch = scratch;
     requests = new ReplyBuffer(pages);
     writer.target(requests);
+  }
+
+  /** The attempt ends with the peer's first answer, or with this link. */
+  void submit(ConnectQueue.Attempt next) {
+    if (!closed) {
+      attempt = next;
+      next.submit();
+    }
+  }
+
+  private void endAttempt() {
+    if (attempt != null) {
+      attempt.end();
+      attempt = null;
+    }
   }
 
   @Override
@@ -59,6 +75,7 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
 
   @Override
   public void channelRead(ChannelHandlerContext reading, Object message) {
+    endAttempt();
     ByteBuf bytes = (ByteBuf) message;
     try {
       while (bytes.isReadable()) {
@@ -168,6 +185,7 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
   @Override
   public void close() {
     closed = true;
+    endAttempt();
     requests.release();
     if (output != null) {
       output.clear();

@@ -32,6 +32,11 @@ public final class EndpointService implements SessionFactory {
   /** A longer gap between two ticks is a pause of this process, which must time nothing out. */
   private static final long MAX_TICK_MS = 100;
 
+  /** Polling thousands of waiting clients must leave the thread to the I/O that they wait for. */
+  private static final int POLL_PAUSE_FACTOR = 8;
+
+  private static final long MAX_POLL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(SWEEP_MS);
+
   private static final int SCRIPT_BYTES = 8 << 20;
 
   /** Client ids are unique in the cluster by chance, and fit a JavaScript number. */
@@ -58,6 +63,7 @@ public final class EndpointService implements SessionFactory {
   private long nextId = new SecureRandom().nextLong(MIN_FIRST_ID, MAX_FIRST_ID);
   private long nowMs = 1;
   private long lastTickNanos;
+  private long nextPollNanos;
   private long nextSweepMs;
 
   /**
@@ -98,6 +104,7 @@ public final class EndpointService implements SessionFactory {
     budget.track(Use.CLIENTS, scripts::heapBytes);
     scriptReach = new ScriptReach(this);
     lastTickNanos = scheduler().nanoTime();
+    nextPollNanos = lastTickNanos;
     scheduler().schedule(this::tick, SWEEP_MS);
   }
 
@@ -124,7 +131,15 @@ public final class EndpointService implements SessionFactory {
     long nanos = scheduler().nanoTime();
     nowMs += Math.min(TimeUnit.NANOSECONDS.toMillis(nanos - lastTickNanos), MAX_TICK_MS);
     lastTickNanos = nanos;
-    boolean sweeps = refreshRoutes() || nowMs >= nextSweepMs;
+    boolean changed = refreshRoutes();
+    if (changed || nanos - nextPollNanos >= 0) {
+      pollClients(changed || nowMs >= nextSweepMs);
+      long end = scheduler().nanoTime();
+      nextPollNanos = end + Math.min(POLL_PAUSE_FACTOR * (end - nanos), MAX_POLL_PAUSE_NANOS);
+    }
+  }
+
+  private void pollClients(boolean sweeps) {
     if (sweeps) {
       nextSweepMs = nowMs + SWEEP_MS;
     }
