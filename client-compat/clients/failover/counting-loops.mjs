@@ -25,7 +25,8 @@ async function nodeRedis(port, onError) {
   const db = await createClient({ url: `redis://127.0.0.1:${port}` })
     .on("error", onError)
     .connect();
-  const queue = (commands) => commands.reduce((batch, words) => batch.addCommand(words), db.multi());
+  const queue = (commands) =>
+    commands.reduce((batch, words) => batch.addCommand(words), db.multi());
   return {
     call: (words) => db.sendCommand(words),
     pipeline: (commands) => queue(commands).execAsPipeline(),

@@ -62,15 +62,14 @@ class Counters:
                 self._idle.append(counter)
         return bool(events)
 
-    def await_replies(self, count: int) -> None:
-        """Waits until that many connections have no request in flight."""
-        while len(self._idle) < count:
+    def await_all(self) -> None:
+        while len(self._idle) < len(self._all):
             if not self.receive(REPLY_SECONDS):
                 raise BenchError(f"{len(self._all) - len(self._idle)} increments have no reply")
 
     def increment_all(self) -> None:
         self.send()
-        self.await_replies(len(self._all))
+        self.await_all()
 
     def close(self) -> None:
         self._poll.close()

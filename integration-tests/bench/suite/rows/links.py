@@ -1,7 +1,5 @@
 """How long endpoints take to recover many links, each of which has a write in flight."""
 
-import os
-import signal
 import time
 from collections.abc import Callable
 from contextlib import closing
@@ -19,9 +17,9 @@ from ..sizes import NODES
 LINKS, TINY_LINKS = 10_000, 200
 ENDPOINTS = 2
 WARM_UP_INCREMENTS = 5
+# Much shorter than an election.
 QUIET_SECONDS = 0.05
-# The primary is suspended for a moment before the kill, which must not start an election.
-FLAGS = ("--heap", "1g", "--election-timeout-ms", "2000", "--set", "maxclients=18000")
+FLAGS = ("--heap", "1g", "--set", "maxclients=18000")
 
 
 @dataclass(frozen=True)
@@ -43,15 +41,13 @@ def _trial(cluster: EngramZones, ports: list[int], links: int) -> Trial:
 
         # Some increments are then committed but unanswered, and others have not run.
         counters.send()
-        os.kill(cluster.pids()[0], signal.SIGSTOP)
-        try:
-            while counters.receive(QUIET_SECONDS):
-                pass
-            counters.send()
-        finally:
-            began = time.monotonic()
-            cluster.kill_primary()
-        counters.await_replies(links)
+        began = time.monotonic()
+        cluster.kill_primary()
+        # Clients that the old primary has still answered must also wait for the new one.
+        while counters.receive(QUIET_SECONDS):
+            pass
+        counters.send()
+        counters.await_all()
         recovery = time.monotonic() - began
         # An increment that ran again after its reply would show here.
         counters.increment_all()
@@ -76,7 +72,7 @@ def _measure(
 
     def trial(links: int) -> Trial:
         result = _trial(cluster, ports(), links)
-        context.say(f"{path}: {links:,} links recovered {result.recovery_seconds:.2f} s after the kill")
+        context.say(f"{path}: {links:,} links recovered in {result.recovery_seconds:.2f} s")
         return result
 
     many, few = context.interleave([count, ENDPOINTS], trial)

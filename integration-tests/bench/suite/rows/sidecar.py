@@ -26,6 +26,7 @@ def sidecar(context: Context) -> list[Line]:
     lines = [resident("at the start")]
     fill_strings(cluster, KEYS)
     for load in LOADS:
-        rounds = context.measure([Side(ours, load), Side(peer, load), Side(cluster, load, "direct")])
+        sides = [Side(ours, load), Side(peer, load), Side(cluster, load, "direct")]
+        rounds = context.measure(sides)
         lines += [*rounds.lines(peer.name), rounds.against("direct")]
     return [*lines, resident("after the loads")]
