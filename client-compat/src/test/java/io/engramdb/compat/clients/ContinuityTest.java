@@ -85,8 +85,9 @@ class ContinuityTest {
     frozen.pause();
     checkAfter("SIGSTOP");
     frozen.resume();
-    cluster.awaitHealthy();
     checkAfter("SIGCONT");
+    Await.until(
+        "the cluster is healthy", Cluster.HEAL_LIMIT, () -> cluster.status().state().equals("ok"));
   }
 
   /** Shows that the loops would notice. */
