@@ -18,15 +18,17 @@ def nutcracker(context: Context, cluster: Server) -> Front:
     return _start(context, "nutcracker", command, port, cluster)
 
 
-def engram_endpoint(context: Context, cluster: EngramZones) -> Front:
+def engram_endpoint(context: Context, cluster: EngramZones, heap: str = "auto") -> Front:
     port = free_ports(1)
     nodes = ",".join(f"127.0.0.1:{each}" for each in cluster.ports())
     command = [launcher(), "endpoint", "--cluster", nodes, "--port", str(port)]
-    return _start(context, "engram endpoint", command, port, cluster)
+    return _start(context, "engram endpoint", command, port, cluster, ENGRAM_HEAP=heap)
 
 
-def _start(context: Context, name: str, command: list[str], port: int, cluster: Server) -> Front:
-    child = Child(name, command, context.disk() / "output", {"ENGRAM_BUILD": "no"})
+def _start(
+    context: Context, name: str, command: list[str], port: int, cluster: Server, **variables: str
+) -> Front:
+    child = Child(name, command, context.disk() / "output", {"ENGRAM_BUILD": "no", **variables})
     context.callback(child.stop)
     await_true(lambda: resp.answers(port, "PING"), f"{name} answers", START_SECONDS, child)
     return Front(name, port, cluster, child)
