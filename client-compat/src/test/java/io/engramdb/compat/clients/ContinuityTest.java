@@ -122,12 +122,14 @@ class ContinuityTest {
     addLoops("jedis", ports).forEach(clients::startJedis);
   }
 
-  private List<CountingLoop> addLoops(String library, Map<String, Integer> ports) throws IOException {
+  private List<CountingLoop> addLoops(String library, Map<String, Integer> ports)
+      throws IOException {
     List<CountingLoop> added = new ArrayList<>();
     try (RespClient client = connect()) {
       for (Map.Entry<String, Integer> path : ports.entrySet()) {
         for (Work work : Work.values()) {
-          CountingLoop loop = new CountingLoop(library + ":" + path.getKey(), path.getValue(), work);
+          CountingLoop loop =
+              new CountingLoop(library + ":" + path.getKey(), path.getValue(), work);
           if (work == Work.STREAM) {
             client.call("XGROUP", "CREATE", loop.script.key(), "readers", "0", "MKSTREAM").orFail();
           }

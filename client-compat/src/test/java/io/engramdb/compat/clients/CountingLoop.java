@@ -74,7 +74,11 @@ final class CountingLoop {
     this.work = work;
     String key = "{" + name + ":" + work + "}";
     List<List<String>> commands =
-        work.commands.replace("@", key).lines().map(line -> Arrays.asList(line.split(" "))).toList();
+        work.commands
+            .replace("@", key)
+            .lines()
+            .map(line -> Arrays.asList(line.split(" ")))
+            .toList();
     script = new Script(port, work.mode, key, commands);
   }
 

@@ -64,7 +64,8 @@ class ExactlyOnceJobsTest {
         killDuringJobs(programs, shards.leadFrom(kill % Cluster.ZONES));
         shards.cluster.startMissing();
         awaitAll(programs);
-        System.out.printf(Locale.ROOT, "%d jobs of each library after %d kills%n", ordered, kill + 1);
+        System.out.printf(
+            Locale.ROOT, "%d jobs of each library after %d kills%n", ordered, kill + 1);
       }
       try {
         upgradeDuringJobs(programs, shards.cluster);
@@ -116,7 +117,8 @@ class ExactlyOnceJobsTest {
     }
     upgrade.join().orFail();
     assertTrue(cluster.processes().stream().noneMatch(NodeProcess::isAlive), "an old process runs");
-    System.out.printf(Locale.ROOT, "%d jobs of each library during the upgrade%n", ordered - before);
+    System.out.printf(
+        Locale.ROOT, "%d jobs of each library during the upgrade%n", ordered - before);
   }
 
   private void order(ClientPrograms programs, int count) throws IOException {

@@ -132,7 +132,8 @@ final class LoopClients implements AutoCloseable {
     repeat(loop, commands -> SafeEncoder.encodeObject(send(connection, loop, commands)));
   }
 
-  private static List<Object> send(Jedis connection, CountingLoop loop, List<List<String>> commands) {
+  private static List<Object> send(
+      Jedis connection, CountingLoop loop, List<List<String>> commands) {
     return switch (loop.script.mode()) {
       case SINGLY -> commands.stream().map(words -> call(connection, words)).toList();
       case PIPELINE -> {

@@ -41,7 +41,8 @@ public final class EndpointProcess implements AutoCloseable {
   public static EndpointProcess start(List<String> nodes, Path log) throws IOException {
     EndpointProcess started = new EndpointProcess(nodes, log);
     try {
-      Await.value(() -> "engram endpoint answers:\n" + started.output(), Cluster.HEAL_LIMIT, started::ping);
+      Await.value(
+          () -> "engram endpoint answers:\n" + started.output(), Cluster.HEAL_LIMIT, started::ping);
       return started;
     } catch (AssertionError failure) {
       started.close();

@@ -85,7 +85,8 @@ final class EndpointCounters implements SideLoad {
           continue;
         }
         if (reply.isError() || reply.number() != expected) {
-          throw new AssertionError("a counter on " + endpoint + " got " + reply + ", not " + expected);
+          throw new AssertionError(
+              "a counter on " + endpoint + " got " + reply + ", not " + expected);
         }
         expected++;
         totals.increments.incrementAndGet();
@@ -112,7 +113,6 @@ final class EndpointCounters implements SideLoad {
 
   @Override
   public void print() {
-    System.out.println(
-        "counters: " + ofNodes + "; through engram endpoint, " + ofSidecar);
+    System.out.println("counters: " + ofNodes + "; through engram endpoint, " + ofSidecar);
   }
 }

@@ -29,7 +29,8 @@ final class ConnectQueue {
   }
 
   /** Returns an attempt that does nothing until it is submitted. */
-  Attempt attempt(InetSocketAddress address, Consumer<Attempt> connect, Consumer<String> onFailure) {
+  Attempt attempt(
+      InetSocketAddress address, Consumer<Attempt> connect, Consumer<String> onFailure) {
     return new Attempt(address, connect, onFailure);
   }
 

@@ -143,7 +143,9 @@ public final class LinkDialer implements Link.Dialer {
               @Override
               public void channelActive(ChannelHandlerContext active) {
                 if (context != null) {
-                  active.pipeline().addLast(context.newHandler(active.alloc(), host, address.getPort()));
+                  active
+                      .pipeline()
+                      .addLast(context.newHandler(active.alloc(), host, address.getPort()));
                 }
                 active.pipeline().addLast(link);
                 active.fireChannelActive();
