@@ -83,13 +83,13 @@ final class CountingLoop {
   }
 
   /** Takes the replies of the next step, in any notation. */
-  void replied(String replies) {
+  synchronized void replied(String replies) {
     List<String> numbers = NUMBER.matcher(replies).results().map(MatchResult::group).toList();
     String expected = work.expected.replace("#", "" + (steps + 1));
     if (!String.join(" ", numbers).equals(expected)) {
       failed("expected the numbers " + expected + ", but got " + replies);
     }
-    steps = steps + 1;
+    steps++;
   }
 
   synchronized void failed(String reason) {
