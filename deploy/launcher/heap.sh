@@ -111,6 +111,12 @@ heap_for_limit_mb() {
   fi
 }
 
+# endpoint_heap_mb [LIMIT]: prints the largest heap of `engram endpoint`.
+endpoint_heap_mb() {
+  local heap=$(((${1:-1024} - 128) / 2))
+  echo $((heap < 64 ? 64 : heap > 256 ? 256 : heap))
+}
+
 # region_mb HEAP: prints the size of G1's regions. Each holds a page of keys, and every young
 # collection visits all pages, so a heap has at most 4,096 as long as they stay quick to copy.
 region_mb() {

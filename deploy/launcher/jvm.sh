@@ -194,9 +194,9 @@ select_flags() {
       ;;
     endpoint)
       # It runs beside every copy of an application, so its resident size counts most. It holds only
-      # requests in flight, and has one event loop. "auto" is meant for servers.
+      # requests in flight, and has one event loop. Its heap grows only with use.
       local heap=${ENGRAM_HEAP:-auto}
-      [ "$heap" != auto ] || heap=64m
+      [ "$heap" != auto ] || heap=$(endpoint_heap_mb "$(memory_limit_mb /)")m
       flags+=(
         -XX:+UseSerialGC -Xms8m "-Xmx$heap" -XX:NewSize=4m -XX:NewRatio=7
         # The budget bounds the clients' sockets, but those of the links come on top.

@@ -18,11 +18,11 @@ def nutcracker(context: Context, cluster: Server) -> Front:
     return _start(context, "nutcracker", command, port, cluster)
 
 
-def engram_endpoint(context: Context, cluster: EngramZones, heap: str = "auto") -> Front:
+def engram_endpoint(context: Context, cluster: EngramZones) -> Front:
     port = free_ports(1)
     nodes = ",".join(f"127.0.0.1:{each}" for each in cluster.ports())
     command = [launcher(), "endpoint", "--cluster", nodes, "--port", str(port)]
-    return _start(context, "engram endpoint", command, port, cluster, ENGRAM_HEAP=heap)
+    return _start(context, "engram endpoint", command, port, cluster, ENGRAM_HEAP="auto")
 
 
 def _start(

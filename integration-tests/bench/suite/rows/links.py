@@ -16,8 +16,6 @@ from ..sizes import NODES
 
 LINKS, TINY_LINKS = 10_000, 200
 ENDPOINTS = 2
-# The default heap admits fewer clients.
-SIDECAR_HEAP = "256m"
 WARM_UP_INCREMENTS = 5
 # Much shorter than an election.
 QUIET_SECONDS = 0.05
@@ -93,5 +91,5 @@ def links(context: Context) -> list[Line]:
     flags = (*FLAGS, "--endpoint-port", str(free_ports(NODES)))
     cluster = context.run_server(lambda: EngramZones(context.disk() / "cluster", *flags))
     lines = _measure(context, cluster, "nodes", lambda: _replica_endpoints(cluster))
-    sidecars = [engram_endpoint(context, cluster, SIDECAR_HEAP).port for _ in range(ENDPOINTS)]
+    sidecars = [engram_endpoint(context, cluster).port for _ in range(ENDPOINTS)]
     return lines + _measure(context, cluster, "engram endpoint", lambda: sidecars)

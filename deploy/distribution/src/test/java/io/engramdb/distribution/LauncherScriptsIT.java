@@ -116,6 +116,13 @@ class LauncherScriptsIT {
     assertEquals(expected, bash(script).orFail().out().strip());
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', 256", "200, 64", "256, 64", "512, 192", "8192, 256"})
+  void theHeapOfAnEndpointFitsItsMemoryLimit(String limitMb, String heapMb) {
+    String script = ". deploy/launcher/heap.sh; endpoint_heap_mb '" + limitMb + "'";
+    assertEquals(heapMb, bash(script).orFail().out().strip());
+  }
+
   @Test
   void downloadIsUnpackedOnceAndOnlyWithTheRightChecksum() throws IOException {
     byte[] archive =

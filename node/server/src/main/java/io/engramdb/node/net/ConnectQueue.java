@@ -66,6 +66,11 @@ final class ConnectQueue {
       startWaiting(address);
     }
 
+    boolean isWaiting() {
+      Peer peer = peers.get(address);
+      return peer != null && peer.waiting.contains(this);
+    }
+
     /** The peer has answered, or the link is closed. Returns false if it had ended before. */
     boolean end() {
       Peer peer = peers.get(address);

@@ -88,7 +88,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     config.setAllocator(PooledByteBufAllocator.DEFAULT);
     config.setWriteBufferWaterMark(ReplyOutput.CHANNEL_BYTES);
-    config.setRecvByteBufAllocator(new ReadSizer(memoryIsScarce));
+    config.setRecvByteBufAllocator(new ReadSizer(memoryIsScarce, sessions::readShareBytes));
     try {
       if (!SocketAddresses.isOfFile(channel)) {
         config.setOption(ChannelOption.TCP_NODELAY, true);

@@ -38,6 +38,11 @@ public interface Link {
     return false;
   }
 
+  /** Whether it waits for other links to the same node before it connects. */
+  default boolean isQueued() {
+    return false;
+  }
+
   /** Queues a request, which must not change afterwards. */
   void send(Args request);
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +60,9 @@ public final class LinkDialer implements Link.Dialer {
     queue = new ConnectQueue(loop);
   }
 
-  /** Makes new links read in small pieces while the condition holds. */
-  public void shrinkReadsWhile(BooleanSupplier memoryIsScarce) {
-    readSizer = new ReadSizer(memoryIsScarce);
+  /** Makes new links read at most their share, and small pieces while memory is scarce. */
+  public void limitReads(BooleanSupplier memoryIsScarce, IntSupplier shareBytes) {
+    readSizer = new ReadSizer(memoryIsScarce, shareBytes);
   }
 
   @Override

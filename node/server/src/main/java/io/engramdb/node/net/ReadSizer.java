@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * Netty's adaptive read size, reduced while request memory is scarce: a connection that has to wait
@@ -16,10 +17,13 @@ final class ReadSizer extends AdaptiveRecvByteBufAllocator {
   private static final int FIRST_READ_BYTES = 4096;
 
   private final BooleanSupplier memoryIsScarce;
+  private final IntSupplier shareBytes;
 
-  ReadSizer(BooleanSupplier memoryIsScarce) {
+  /** See {@link SessionFactory#readShareBytes}. */
+  ReadSizer(BooleanSupplier memoryIsScarce, IntSupplier shareBytes) {
     super(LEAST_READ_BYTES, FIRST_READ_BYTES, RequestInput.MAX_READ_BYTES);
     this.memoryIsScarce = memoryIsScarce;
+    this.shareBytes = shareBytes;
   }
 
   @Override
@@ -37,7 +41,9 @@ final class ReadSizer extends AdaptiveRecvByteBufAllocator {
 
     @Override
     public ByteBuf allocate(ByteBufAllocator allocator) {
-      return allocator.ioBuffer(memoryIsScarce.getAsBoolean() ? InputBudget.SCARCE_BYTES : guess());
+      int share = Math.max(InputBudget.SCARCE_BYTES, shareBytes.getAsInt());
+      return allocator.ioBuffer(
+          memoryIsScarce.getAsBoolean() ? InputBudget.SCARCE_BYTES : Math.min(guess(), share));
     }
 
     @Override

@@ -18,4 +18,12 @@ public interface SessionFactory {
   default boolean forwardsRequests() {
     return false;
   }
+
+  /**
+   * The largest read that all connections may make at once. The event loop sizes the reads of a
+   * burst before it sees any of them, so the budget would notice too late. Any thread.
+   */
+  default int readShareBytes() {
+    return Integer.MAX_VALUE;
+  }
 }

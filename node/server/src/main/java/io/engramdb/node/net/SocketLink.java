@@ -52,6 +52,11 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
     }
   }
 
+  @Override
+  public boolean isQueued() {
+    return attempt != null && attempt.isWaiting();
+  }
+
   private void endAttempt() {
     if (attempt != null) {
       attempt.end();

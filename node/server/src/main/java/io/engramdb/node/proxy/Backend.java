@@ -102,6 +102,11 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     return attached && !refused && !halfClosed && end == null && endpoint.nowMs() >= retryAtMs;
   }
 
+  /** Whether only this endpoint's other links delay it, which must time nothing out. */
+  boolean awaitsItsTurn() {
+    return link.isQueued() && endpoint.primaries.isAcceptingLinks(node);
+  }
+
   /** Whether a request needs no controls, and its reply is the next output of the link. */
   boolean takesLocalReads() {
     return isReady()

@@ -212,7 +212,7 @@ final class Backends {
               || backend.receiving != null
               || mirror.awaitsMessages()
               || mirror.state.tracking != null;
-      if (!awaited || backend.paused || backend.node.local()) {
+      if (!awaited || backend.paused || backend.node.local() || backend.awaitsItsTurn()) {
         backend.lastActiveMs = now;
       } else if (now - backend.lastActiveMs > patienceMs(backend)) {
         for (Request request : backend.pending) {

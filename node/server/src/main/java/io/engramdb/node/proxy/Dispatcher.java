@@ -241,6 +241,9 @@ final class Dispatcher {
     Route route = request.route(routes);
     Backend backend = route == null ? null : backends.to(route);
     if (backend == null || !backend.isReady()) {
+      if (backend != null && backend.awaitsItsTurn()) {
+        request.operation.waitingSinceMs = 0;
+      }
       return giveUpIfOverdue(request, route);
     }
     Operation operation = request.operation;

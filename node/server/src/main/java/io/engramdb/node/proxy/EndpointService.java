@@ -128,6 +128,13 @@ public final class EndpointService implements SessionFactory {
     return true;
   }
 
+  @Override
+  public int readShareBytes() {
+    return memory.sidecar == null
+        ? SessionFactory.super.readShareBytes()
+        : memory.sidecar.readBytes(clients.size());
+  }
+
   private void tick() {
     scheduler().schedule(this::tick, TICK_MS);
     long nanos = scheduler().nanoTime();

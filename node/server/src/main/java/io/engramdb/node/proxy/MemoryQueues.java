@@ -119,7 +119,9 @@ final class MemoryQueues {
   /** Decides about a request of that cost. The client stays queued until {@link #endStart}. */
   Verdict start(Waiter client, long bytes) {
     long available = budget.availableBytes();
-    if (bytes <= MODEST_BYTES && bytes + RESERVE_FACTOR / 2 * requestBytes <= available) {
+    // Waiting requests may hold all that is available, and free it only by starting.
+    long modestRoom = Math.max(available, budget.overdraftBytes());
+    if (bytes <= MODEST_BYTES && bytes + RESERVE_FACTOR / 2 * requestBytes <= modestRoom) {
       return Verdict.PROCEED;
     }
     long now = clock.getAsLong();

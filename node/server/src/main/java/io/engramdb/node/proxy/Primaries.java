@@ -19,11 +19,15 @@ final class Primaries {
   /** Subscribers get this long to reach a new primary before requests do. */
   private static final long HEAD_START_MS = 100;
 
+  /** A node counts as accepting links for this long after it has accepted one. */
+  static final long ANSWERING_MS = 3000;
+
   private static final class Status {
     private @Nullable String failure;
     private long nextProbeMs;
     private long nextAnnouncementMs;
     private long usableAtMs;
+    private long answeringUntilMs;
   }
 
   private final LongSupplier clock;
@@ -81,7 +85,13 @@ final class Primaries {
   }
 
   void reached(Route.Node node) {
-    status(node).failure = null;
+    Status status = status(node);
+    status.failure = null;
+    status.answeringUntilMs = clock.getAsLong() + ANSWERING_MS;
+  }
+
+  boolean isAcceptingLinks(Route.Node node) {
+    return clock.getAsLong() < status(node).answeringUntilMs;
   }
 
   void failed(Route.Node node, String reason) {

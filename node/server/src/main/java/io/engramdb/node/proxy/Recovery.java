@@ -33,7 +33,7 @@ final class Recovery {
   final Map<Integer, Receipt> receipts = new HashMap<>();
 
   private final Promise promise;
-  private final long deadlineMs;
+  private long deadlineMs;
   private State state = State.ASKING;
   private @Nullable Backend asked;
   private long heapBytes;
@@ -89,7 +89,11 @@ final class Recovery {
         || !dispatcher.client.mayWait()) {
       state = State.UNKNOWN;
     } else if (asked == null || asked.end != null) {
-      ask(dispatcher.backends.to(route));
+      Backend backend = dispatcher.backends.to(route);
+      if (backend != null && backend.awaitsItsTurn()) {
+        deadlineMs = Math.max(deadlineMs, dispatcher.endpoint.nowMs() + Primaries.ANSWERING_MS);
+      }
+      ask(backend);
     }
     return state;
   }

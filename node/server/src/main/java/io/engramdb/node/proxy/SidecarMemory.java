@@ -20,10 +20,15 @@ public record SidecarMemory(MemoryBudget budget, boolean clientTls, boolean clus
         + (long) links * (SOCKET_BYTES + (clusterTls ? TLS_BYTES : 0));
   }
 
-  /** Idle clients with one link each leave a third of the memory for requests and replies. */
+  /** Idle clients with one link each leave half of the memory for requests and replies. */
   public int defaultMaxClients() {
     long eachBytes = EndpointMemory.CLIENT_BYTES + socketBytes(1);
-    return (int) Math.min(MAX_DEFAULT_CLIENTS, budget.capacityBytes() / 3 * 2 / eachBytes);
+    return (int) Math.min(MAX_DEFAULT_CLIENTS, budget.capacityBytes() / 2 / eachBytes);
+  }
+
+  /** One such read from each client takes an eighth of the memory. */
+  public int readBytes(long clients) {
+    return Math.clamp(budget.capacityBytes() / 8 / Math.max(1, clients), 0, Integer.MAX_VALUE);
   }
 
   /** Whether replies take so much that the rest should stay on the primaries. */

@@ -76,7 +76,7 @@ public final class SidecarRuntime implements AutoCloseable {
     server = newServer(settings, memory, metrics);
     EventLoop loop = threads.loop().next();
     LinkDialer dialer = new LinkDialer(server, loop, replyPages, linkTls, MemberNames::resolve);
-    dialer.shrinkReadsWhile(memory::areRepliesScarce);
+    dialer.limitReads(memory::areRepliesScarce, () -> memory.readBytes(metrics.connectedClients));
     SidecarHost.Parts parts =
         new SidecarHost.Parts(
             threads.scheduler(), server, dialer, replyPages, memory, metrics, settings.seeds());

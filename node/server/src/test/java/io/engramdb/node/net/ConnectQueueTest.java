@@ -48,6 +48,16 @@ class ConnectQueueTest {
   }
 
   @Test
+  void anAttemptWaitsOnlyUntilItStarts() {
+    submit(1, MAX_UNANSWERED + 1);
+    assertEquals(
+        List.of(attempts.getLast()), attempts.stream().filter(Attempt::isWaiting).toList());
+    attempts.getFirst().end();
+    assertEquals(List.of(MAX_UNANSWERED), startedBeyondTheLimit());
+    assertEquals(0, attempts.stream().filter(Attempt::isWaiting).count());
+  }
+
+  @Test
   void aSilentAddressDelaysNoOther() {
     submit(1, MAX_UNANSWERED + 1);
     submit(2, 1);

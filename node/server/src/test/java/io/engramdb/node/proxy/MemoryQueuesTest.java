@@ -47,6 +47,17 @@ class MemoryQueuesTest {
   }
 
   @Test
+  void aFewModestRequestsStartWhileWaitingOnesHoldAllMemory() {
+    budget.charge(Use.REQUESTS, budget.availableBytes() + MB);
+    assertEquals(PROCEED, queues.start(first, 14_000));
+
+    queues.charge(budget.overdraftBytes(), 0, 0);
+    assertEquals(WAIT, queues.start(second, 14_000));
+    queues.charge(-budget.overdraftBytes(), 0, 0);
+    assertEquals(PROCEED, queues.start(second, 14_000));
+  }
+
+  @Test
   void stalledRequestsDelayOthersOnlyBriefly() {
     queues.charge(50 * MB, 0, 0);
     assertEquals(WAIT, queues.start(first, MB));

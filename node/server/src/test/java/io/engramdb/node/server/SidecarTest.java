@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +137,32 @@ class SidecarTest {
         node.await("INFO commandstats", "cmdstat_get:calls=300,");
         for (RespSocket reader : readers) {
           assertEquals(value.length() + "$1048576||".length(), reader.reply().length());
+        }
+      }
+    }
+  }
+
+  @Test
+  void aBurstOfWritesBeyondItsMemoryWaitsForAStalledPrimary() throws Exception {
+    String writes = Pipelines.set("k", "x".repeat(7000)).repeat(4);
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode node = cluster.addShard("0-16383", 1).getFirst();
+      cluster.start();
+      try (TestSidecar sidecar = new TestSidecar(node.port, HEAP_BYTES)) {
+        List<RespSocket> writers = new ArrayList<>();
+        for (int i = 0; i < 1500; i++) {
+          writers.add(cluster.connect(sidecar.port));
+          assertEquals("+PONG|", writers.getLast().ask("PING"));
+        }
+        Semaphore stalled = node.stall();
+        for (RespSocket writer : writers) {
+          writer.send(writes);
+        }
+        stalled.release();
+        for (RespSocket writer : writers) {
+          for (int i = 0; i < 4; i++) {
+            assertEquals("+OK|", writer.reply());
+          }
         }
       }
     }
