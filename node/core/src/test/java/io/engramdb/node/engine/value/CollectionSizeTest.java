@@ -125,7 +125,8 @@ class CollectionSizeTest {
       for (int count : new int[] {10, 200, 1500}) {
         long[] loaded = new long[2];
         long[] following = new long[2];
-        for (int key = 0; key < 3000 / count; key++) {
+        // The room in a last block follows its few elements, which depend on the order of loading.
+        for (int key = 0; key < Math.max(12, 3000 / count); key++) {
           CollectionModel primary = new CollectionModel(type);
           for (int i = 0; i < count; i++) {
             put(primary, i, lengths, random);
