@@ -41,8 +41,8 @@ public final class HeapPacer {
   public synchronized void collected(long oldBytes, long heapBytes) {
     long now = nanoTime.getAsLong();
     // About a second for each gigabyte.
-    double markingNanos = Math.max(MIN_MARKING_NANOS, heapBytes);
-    long roomBytes = Math.max(MIN_ROOM_BYTES, heapBytes - COLLECTOR_BYTES - oldBytes);
+    double markingNanos = (double) Math.max(MIN_MARKING_NANOS, heapBytes);
+    double roomBytes = (double) Math.max(MIN_ROOM_BYTES, heapBytes - COLLECTOR_BYTES - oldBytes);
     recentRoomBytes =
         Math.max(roomBytes, recentRoomBytes * Math.exp((collectedNanos - now) / markingNanos));
     collectedNanos = now;

@@ -82,7 +82,8 @@ record MonitoringAssembly(MonitoringPages pages, StallWatchdog watchdog, Collect
   private static void paused(GcInfo pause, NodeMetrics metrics, HeapPacer pacer) {
     metrics.paused(pause.getDuration(), System.currentTimeMillis());
     // Another collector, chosen with ENGRAM_JAVA_OPTS, has no such pool.
-    if (pause.getMemoryUsageAfterGc().get("G1 Old Gen") instanceof MemoryUsage old) {
+    MemoryUsage old = pause.getMemoryUsageAfterGc().get("G1 Old Gen");
+    if (old != null) {
       pacer.collected(old.getUsed(), Runtime.getRuntime().maxMemory());
     }
   }
