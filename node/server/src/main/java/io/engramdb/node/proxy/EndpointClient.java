@@ -89,7 +89,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     mirror = new ClientMirror(state, login);
     gate = login == null ? null : new ClientGate(endpoint, login, state);
     planner = new Planner(endpoint, mirror);
-    order = new ReplyOrder(connection, endpoint.pages(), this::fits);
+    order =
+        new ReplyOrder(
+            connection, endpoint.pages(), this::fits, endpoint.memory::streamsAllReplies);
     memory = endpoint.memory.open(connection, this::dropReplies, this::disconnect);
     queues = endpoint.memory.queues;
     spanWait = new SpanWait(endpoint, planner);

@@ -123,6 +123,11 @@ final class EndpointMemory {
     return areRequestsScarce() ? SCARCE_WINDOW_BYTES : WINDOW_BYTES;
   }
 
+  /** A sidecar cannot collect a reply of 64 KiB for each of its clients. */
+  boolean streamsAllReplies() {
+    return sidecar != null && sidecar.areRepliesScarce();
+  }
+
   boolean areRequestsScarce() {
     return queues.requestBytes() > budget.overdraftBytes();
   }
@@ -156,7 +161,9 @@ final class EndpointMemory {
       if (largest == null || largest.total < modestBytes()) {
         return;
       }
-      if (largest.dropReplies.getAsBoolean()) {
+      // This also counts the client anew, whose socket may have drained meanwhile.
+      long countedBytes = largest.total;
+      if (largest.dropReplies.getAsBoolean() || largest.total < countedBytes) {
         continue;
       }
       LOG.info(

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,10 @@ final class ReplyOrder {
 
   private final Connection connection;
   private final LongPredicate fits;
+
+  /** Whether the incomplete replies of all clients take so much that shorter ones stream too. */
+  private final BooleanSupplier streamsAll;
+
   private final ReplyBuffer out;
   private @Nullable Operation head;
   private @Nullable Operation tail;
@@ -35,8 +40,10 @@ final class ReplyOrder {
   private long requestBytes;
   private long bufferedBytes;
 
-  ReplyOrder(Connection connection, ReplyPages pages, LongPredicate fits) {
+  ReplyOrder(
+      Connection connection, ReplyPages pages, LongPredicate fits, BooleanSupplier streamsAll) {
     this.fits = fits;
+    this.streamsAll = streamsAll;
     this.connection = connection;
     out = new ReplyBuffer(pages);
   }
@@ -96,7 +103,7 @@ final class ReplyOrder {
     if (operation.silent) {
       return;
     }
-    if (operation.equals(head) && (length == totalBytes || totalBytes > STREAMING_BYTES)) {
+    if (operation.equals(head) && (length == totalBytes || streams(operation, totalBytes))) {
       passBuffered(operation);
       operation.enter(OperationState.STREAMING);
       out.append(bytes, offset, length);
@@ -107,6 +114,12 @@ final class ReplyOrder {
     }
     operation.buffered.add(Arrays.copyOfRange(bytes, offset, offset + length));
     bufferedBytes += CHUNK_OVERHEAD_BYTES + length;
+  }
+
+  private boolean streams(Operation operation, int totalBytes) {
+    return totalBytes > STREAMING_BYTES
+        || operation.isPartlyDelivered()
+        || streamsAll.getAsBoolean();
   }
 
   void write(Operation operation, byte[] bytes) {

@@ -156,7 +156,8 @@ class OperationFailureTest {
   @Test
   void anOperationCannotChangeAfterItsOutputHasBegun() throws Exception {
     try (LocalEndpoint endpoint = new LocalEndpoint()) {
-      ReplyOrder order = new ReplyOrder(new Faulty(null), endpoint.service.pages(), _ -> true);
+      ReplyOrder order =
+          new ReplyOrder(new Faulty(null), endpoint.service.pages(), _ -> true, () -> false);
       endpoint.onLoop(Executors.callable(() -> checkTransitions(order)));
     }
   }

@@ -149,22 +149,54 @@ class SidecarTest {
       TestNode node = cluster.addShard("0-16383", 1).getFirst();
       cluster.start();
       try (TestSidecar sidecar = new TestSidecar(node.port, HEAP_BYTES)) {
-        List<RespSocket> writers = new ArrayList<>();
-        for (int i = 0; i < 1500; i++) {
-          writers.add(cluster.connect(sidecar.port));
-          assertEquals("+PONG|", writers.getLast().ask("PING"));
-        }
-        Semaphore stalled = node.stall();
-        for (RespSocket writer : writers) {
-          writer.send(writes);
-        }
-        stalled.release();
+        List<RespSocket> writers = connectMany(cluster, sidecar);
+        sendDuringStall(node, writers, writes);
         for (RespSocket writer : writers) {
           for (int i = 0; i < 4; i++) {
             assertEquals("+OK|", writer.reply());
           }
         }
       }
+    }
+  }
+
+  @Test
+  void aBurstOfRepliesBeyondItsMemoryClosesNoClient() throws Exception {
+    String value = "x".repeat(60_000);
+    try (TestCluster cluster = new TestCluster(root)) {
+      TestNode node = cluster.addShard("0-16383", 1).getFirst();
+      cluster.start();
+      try (TestSidecar sidecar = new TestSidecar(node.port, HEAP_BYTES)) {
+        List<RespSocket> readers = connectMany(cluster, sidecar);
+        readers.getFirst().send(Pipelines.set("k", value));
+        assertEquals("+OK|", readers.getFirst().reply());
+        sendDuringStall(node, readers, "GET k\r\n");
+        for (RespSocket reader : readers) {
+          assertEquals("$60000|" + value + "|", reader.reply());
+        }
+      }
+    }
+  }
+
+  private static List<RespSocket> connectMany(TestCluster cluster, TestSidecar sidecar)
+      throws IOException {
+    List<RespSocket> clients = new ArrayList<>();
+    for (int i = 0; i < 1500; i++) {
+      clients.add(cluster.connect(sidecar.port));
+      assertEquals("+PONG|", clients.getLast().ask("PING"));
+    }
+    return clients;
+  }
+
+  private static void sendDuringStall(TestNode node, List<RespSocket> clients, String requests)
+      throws IOException {
+    Semaphore stalled = node.stall();
+    try {
+      for (RespSocket client : clients) {
+        client.send(requests);
+      }
+    } finally {
+      stalled.release();
     }
   }
 
