@@ -126,7 +126,7 @@ class CollectionSizeTest {
         long[] loaded = new long[2];
         long[] following = new long[2];
         // The room in a last block follows its few elements, which depend on the order of loading.
-        for (int key = 0; key < Math.max(12, 3000 / count); key++) {
+        for (int key = 0; key < Math.max(12, 12_000 / count); key++) {
           CollectionModel primary = new CollectionModel(type);
           for (int i = 0; i < count; i++) {
             put(primary, i, lengths, random);
