@@ -117,11 +117,18 @@ class ReceiptSimulationTest {
       repliesPerRound = commands.split("; ", -1).length;
     }
 
+    /** A duplicate changes nothing, so by the rule "order" a later write can cost it its reply. */
+    private boolean isAllowed(String round, String number) {
+      String overtaken = replies.replaceFirst("\\[\\+OK, #, #]$", "-TRYAGAIN");
+      return round.equals(replies.replace("#", number))
+          || (commands.contains("ONCE") && round.equals(overtaken.replace("#", number)));
+    }
+
     private void advance() {
       if (client.replies.size() >= repliesPerRound || client.replies.contains("closed")) {
         List<String> round =
             client.replies.subList(0, Math.min(repliesPerRound, client.replies.size()));
-        if (!String.join(" ", round).equals(replies.replace("#", Integer.toString(++answered)))) {
+        if (!isAllowed(String.join(" ", round), Integer.toString(++answered))) {
           cluster.violation("round " + answered + " of " + commands + " got " + round);
         }
         round.clear();
