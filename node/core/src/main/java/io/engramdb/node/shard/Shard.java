@@ -503,7 +503,7 @@ public final class Shard {
   }
 
   private boolean storageKeepsUp() {
-    return hasBudget() && !pacing.delaysWrites() && (tier == null || !tier.delaysWrites());
+    return hasBudget() && !pacing.delaysWrites();
   }
 
   /** The client waits for keys from now on. */

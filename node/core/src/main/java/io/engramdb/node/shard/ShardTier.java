@@ -24,7 +24,6 @@ public final class ShardTier implements ColdTier.Host {
   final ValuePrefetcher prefetcher;
   final NeededValues needed;
   private boolean spilling;
-  private boolean polling;
   private boolean stopped;
 
   ShardTier(Shard shard, ShardScheduler scheduler, ColdTier cold) {
@@ -62,27 +61,10 @@ public final class ShardTier implements ColdTier.Host {
     }
   }
 
-  /** Whether writes must wait for the store. If so, stalled clients are resumed later. */
-  boolean delaysWrites() {
-    boolean delays = cold.needsBackpressure();
-    if (delays && !polling) {
-      polling = true;
-      scheduler.schedule(this::pollStore, BACKPRESSURE_POLL_MS);
-    }
-    return delays;
-  }
-
   /** Replay is never refused, but with a full disk a replica lags rather than exhaust its heap. */
   public boolean stallsReplay() {
     return cold.isStalled()
         && shard.keyspaces().usedBytes() > shard.memory().budget().dataCeilingBytes();
-  }
-
-  private void pollStore() {
-    polling = false;
-    if (!stopped && !delaysWrites()) {
-      shard.resumeStalled();
-    }
   }
 
   /** Returns true if the next slice of active expiry must wait for cold hashes. */

@@ -3,11 +3,9 @@ package io.engramdb.node.shard;
 import io.engramdb.node.base.HeapPacer;
 import org.jspecify.annotations.NullMarked;
 
-/** Stalls a primary's writes while the {@link HeapPacer} asks for it. Shard thread only. */
+/** Stalls a primary's writes while the collector or the flash tier lags. Shard thread only. */
 @NullMarked
 final class WritePacing {
-  private static final long POLL_MS = 2;
-
   private final HeapPacer pacer;
   private final ShardScheduler scheduler;
   private final Shard shard;
@@ -21,10 +19,11 @@ final class WritePacing {
 
   /** Whether writes must wait. If so, stalled clients are resumed later. */
   boolean delaysWrites() {
-    boolean delays = pacer.delaysWrites();
+    ShardTier tier = shard.tier();
+    boolean delays = pacer.delaysWrites() || (tier != null && tier.cold.needsBackpressure());
     if (delays && !polling) {
       polling = true;
-      scheduler.schedule(this::poll, POLL_MS);
+      scheduler.schedule(this::poll, ShardTier.BACKPRESSURE_POLL_MS);
     }
     return delays;
   }

@@ -31,7 +31,7 @@ public final class CollectorPauses implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param onPause told of each pause, on a thread of the JVM
+   * @param onPause receives each pause, on a thread of the JVM
    */
   public CollectorPauses(Consumer<GcInfo> onPause) {
     listener = (notification, unused) -> heard(notification, onPause);
