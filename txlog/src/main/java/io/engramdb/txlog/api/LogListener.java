@@ -58,7 +58,7 @@ public interface LogListener {
    */
   void onTruncated(long firstRemovedIndex);
 
-  /** This member won an election. The lease wait of the shard begins here. */
+  /** This member won an election. */
   void onElected(long term);
 
   /**

@@ -70,6 +70,12 @@ public interface TxLog extends AutoCloseable {
   void start(LogListener listener, LogPosition snapshot) throws IOException;
 
   /**
+   * Names the snapshot that the owner is loading, so that the log may read its files meanwhile. The
+   * log may still start after another snapshot; if it does not start, the owner must close it.
+   */
+  default void expectStart(LogPosition snapshot) {}
+
+  /**
    * Sets whether {@link LogListener#onCommitted} may lag by some tens of milliseconds under load,
    * which saves CPU time. It may not at first. {@link LogListener#onCommittedAhead} never lags.
    */
@@ -89,6 +95,14 @@ public interface TxLog extends AutoCloseable {
    */
   default long leaderCommitIndex() {
     return status().commitIndex();
+  }
+
+  /**
+   * A lower bound of the time since any record that this member holds was proposed. It counts from
+   * the last append or proposal, or else from the opening of the log. Zero is always safe.
+   */
+  default long nanosSinceLastAppend() {
+    return 0;
   }
 
   /**

@@ -61,6 +61,8 @@ final class AppendInbox implements FrameListener {
   private final RaftServer server;
   private final AppendGuard guard;
   private final DeliveryPace pace;
+  private final LastAppend lastAppend;
+  private final SilenceTimer silence;
   private final Supplier<ApplyBacklog> backlog;
   private boolean pollingBacklog;
   private final ArrayDeque<Unanswered> unanswered = new ArrayDeque<>();
@@ -76,11 +78,15 @@ final class AppendInbox implements FrameListener {
       RaftServer server,
       AppendGuard guard,
       DeliveryPace pace,
+      LastAppend lastAppend,
+      SilenceTimer silence,
       Supplier<ApplyBacklog> backlog) {
     this.loop = loop;
     this.server = server;
     this.guard = guard;
     this.pace = pace;
+    this.lastAppend = lastAppend;
+    this.silence = silence;
     this.backlog = backlog;
   }
 
@@ -125,6 +131,7 @@ final class AppendInbox implements FrameListener {
     }
     backlog.get().add(request, sizeBytes);
     pace.appended(sizeBytes);
+    lastAppend.mark();
     return guard.append(server, request);
   }
 
@@ -209,6 +216,7 @@ final class AppendInbox implements FrameListener {
       if (!guard.mayLeave(server, done.request, reply)) {
         return false;
       }
+      silence.answered(reply);
       done.from.send(WireMessage.APPEND_REPLY, done.callId, new WireMessage(reply));
       return true;
     } catch (CompletionException | IOException e) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Sends the commit index to followers when writes pause. Ratis carries it only in the next append
- * or periodic heartbeat, which leaves replicas stale for up to half an election timeout.
+ * or periodic heartbeat, which leaves replicas stale for a heartbeat interval.
  *
  * <p>While appends keep flowing they carry the index, and this class sends nothing. Append thread
  * only.

@@ -20,6 +20,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -49,8 +50,11 @@ final class ControlInbox implements FrameListener, AutoCloseable {
   private final MemberAddresses addresses;
   private final ThreadPoolExecutor requests;
   private final LeaderWatch watch;
+  private final Candidacy candidacy;
+  private final SilenceTimer silence;
   private final DeliveryPace pace;
   private final LeaderCommit leaderCommit = new LeaderCommit();
+  private final OpenVoteRequests openVotes = new OpenVoteRequests();
   private volatile long heartbeatNs = System.nanoTime();
 
   ControlInbox(
@@ -60,7 +64,11 @@ final class ControlInbox implements FrameListener, AutoCloseable {
       MemberGate gate,
       MemberAuthenticator authenticator,
       MemberAddresses addresses,
-      DeliveryPace pace) {
+      DeliveryPace pace,
+      Candidacy candidacy,
+      SilenceTimer silence) {
+    this.candidacy = candidacy;
+    this.silence = silence;
     this.pace = pace;
     this.loop = loop;
     this.server = server;
@@ -75,12 +83,25 @@ final class ControlInbox implements FrameListener, AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING),
             Thread.ofPlatform().name("log-requests-" + self).daemon().factory());
-    this.watch = new LeaderWatch(loop, requests, server, addresses);
+    this.watch = new LeaderWatch(loop, candidacy, server, addresses);
+  }
+
+  /** Runs a task between two requests, or drops it if this member is closing or flooded. */
+  void executeIfRoom(Runnable task) {
+    try {
+      requests.execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("Dropped a task of the request thread");
+    }
   }
 
   /** When the last heartbeat arrived. */
   long heartbeatNs() {
     return heartbeatNs;
+  }
+
+  OpenVoteRequests openVotes() {
+    return openVotes;
   }
 
   LeaderCommit leaderCommit() {
@@ -198,6 +219,15 @@ final class ControlInbox implements FrameListener, AutoCloseable {
         CommittedEntryStateMachine.of(server, request.getServerRequest()).storage();
     storage.requireVote();
     DormantVoter.wake(server, request.getServerRequest());
+    RaftServer.Division division =
+        server.getDivision(
+            RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()));
+    if (request.getPreVote() && !candidacy.admitsPreVote(division, request)) {
+      throw new IOException("this member stands for election itself");
+    }
+    if (!request.getPreVote() && request.getCandidateTerm() > division.getInfo().getCurrentTerm()) {
+      openVotes.abandon();
+    }
     RequestVoteReplyProto reply = server.requestVote(request);
     storage.syncVote(request);
     return reply;
@@ -223,6 +253,7 @@ final class ControlInbox implements FrameListener, AutoCloseable {
         .whenComplete(
             (reply, failure) -> {
               if (failure == null) {
+                silence.answered(reply);
                 // A heartbeat announces the last commit before a pause of the writes.
                 pace.expedite();
                 reply(from, WireMessage.APPEND_REPLY, callId, reply);

@@ -83,6 +83,7 @@ final class FollowerSender extends LogAppenderBase {
 
   private final AtomicLong lastCallId = new AtomicLong();
   private final long requestTimeoutNs;
+  private final long heartbeatMs;
   private volatile boolean started;
 
   // ---- thread of appends
@@ -134,6 +135,7 @@ final class FollowerSender extends LogAppenderBase {
     this.term = server.getInfo().getCurrentTerm();
     this.requests = new AppendRequests(server, leader, follower, round.commits(), term);
     this.requestTimeoutNs = TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
+    this.heartbeatMs = ElectionTimes.of(server.getRaftServer().getProperties()).heartbeatMs();
   }
 
   long term() {
@@ -178,6 +180,16 @@ final class FollowerSender extends LogAppenderBase {
   public void triggerHeartbeat() {
     super.triggerHeartbeat();
     round.control().execute(this::beat);
+  }
+
+  /** An answered append counts as a heartbeat. Ratis alone would wait three times as long. */
+  @Override
+  public long getHeartbeatWaitTimeMs() {
+    FollowerInfo follower = getFollower();
+    Timestamp latest =
+        Timestamp.latest(
+            follower.getLastHeartbeatSendTime(), follower.getLastRespondedAppendEntriesSendTime());
+    return Math.min(super.getHeartbeatWaitTimeMs(), heartbeatMs - latest.elapsedTimeMs());
   }
 
   @Override
@@ -683,15 +695,14 @@ final class FollowerSender extends LogAppenderBase {
     if (!started || !isRunning()) {
       return Long.MAX_VALUE;
     }
-    int minTimeoutMs = getServer().properties().minRpcTimeoutMs();
-    long waitMs = minTimeoutMs / 4;
+    long waitMs = heartbeatMs;
     try {
       lookAfterConnections(System.nanoTime());
       long dueInMs = getHeartbeatWaitTimeMs();
       if (dueInMs > SenderRound.MIN_BEAT_MS) {
         waitMs = dueInMs;
-      } else if (sendHeartbeat()) {
-        waitMs = minTimeoutMs / 2;
+      } else {
+        sendHeartbeat();
       }
       getLeaderState().checkHealth(getFollower());
       if (getLeaderState().isFollowerBootstrapping(getFollower()) && !isListener()) {
@@ -722,14 +733,14 @@ final class FollowerSender extends LogAppenderBase {
     }
   }
 
-  private boolean sendHeartbeat() {
+  private void sendHeartbeat() {
     WireLink link = links.control();
     if (!link.isUp()) {
       link.want();
-      return false;
+      return;
     }
     if (heartbeatsUnderWay >= MAX_HEARTBEATS_UNDER_WAY || !link.isWritable()) {
-      return false;
+      return;
     }
     int begun = generation;
     // In this order: an index that was raised for an append is seen together with that append.
@@ -743,7 +754,6 @@ final class FollowerSender extends LogAppenderBase {
     link.call(WireMessage.APPEND, new WireMessage(request), new Heartbeat(begun));
     link.flush();
     getFollower().updateLastRpcSendTime(true);
-    return true;
   }
 
   /** A heartbeat that the follower has not answered. */

@@ -70,6 +70,9 @@ final class MemberRpc implements RaftServerRpc {
   private final MemberGate gate;
   private final MemberAuthenticator authenticator;
   private final MemberAddresses addresses;
+  private final LastAppend lastAppend = new LastAppend();
+  private final Candidacy candidacy;
+  private final SilenceTimer silence;
   private final Map<RaftPeerId, PeerLinks> peers = new ConcurrentHashMap<>();
   private volatile Runnable membershipChanged = () -> {};
   private volatile @Nullable ApplyBacklog backlog;
@@ -95,12 +98,29 @@ final class MemberRpc implements RaftServerRpc {
     this.gate = new MemberGate(endpoint, server, messages);
     this.authenticator = new MemberAuthenticator(endpoint, control);
     this.addresses = new MemberAddresses(endpoint, control, this::route);
+    ElectionTimes times = ElectionTimes.of(server.getProperties());
+    this.candidacy =
+        new Candidacy(control, appends, this::onRequestThread, times, this::askPreVote);
+    this.silence = new SilenceTimer(control, times, candidacy);
     this.controlInbox =
         new ControlInbox(
-            endpoint.self(), control, server, gate, authenticator, addresses, commits.pace());
+            endpoint.self(),
+            control,
+            server,
+            gate,
+            authenticator,
+            addresses,
+            commits.pace(),
+            candidacy,
+            silence);
     this.inbox =
         new AppendInbox(
-            appends, server, guard, commits.pace(), () -> Objects.requireNonNull(backlog));
+            appends,
+            server,
+            guard,
+            commits.pace(),
+            lastAppend, silence,
+            () -> Objects.requireNonNull(backlog));
     this.listener =
         new WireListener(
             endpoint.tls(),
@@ -122,6 +142,19 @@ final class MemberRpc implements RaftServerRpc {
     boolean newcomer =
         hello.lane() == Lane.CONTROL && MemberGate.find(gate.members(), hello.from()) == null;
     return !refusal.isEmpty() || newcomer ? refusal : authenticator.refusal(hello, certificate);
+  }
+
+  private void onRequestThread(Runnable task) {
+    controlInbox.executeIfRoom(task);
+  }
+
+  LastAppend lastAppend() {
+    return lastAppend;
+  }
+
+  /** From now on stands for election as soon as a leader has been silent for too long. */
+  void watchLeaders(RaftServer.Division division) {
+    silence.start(division);
   }
 
   /** Must be called before the start. */
@@ -261,12 +294,10 @@ final class MemberRpc implements RaftServerRpc {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    var bridge = CommittedEntryStateMachine.of(server, request.getServerRequest());
-    if (bridge.mustTruncate()) {
-      throw new IOException("who must truncate its log first does not stand");
+    prepareToStand(request);
+    if (candidacy.isForReplacedLeader(request)) {
+      throw new IOException("the former leader is not asked");
     }
-    bridge.storage().requireVote();
-    bridge.storage().syncVote(request);
     try {
       return sendVoteRequest(request);
     } catch (IOException e) {
@@ -279,14 +310,32 @@ final class MemberRpc implements RaftServerRpc {
     }
   }
 
+  private void prepareToStand(RequestVoteRequestProto request) throws IOException {
+    var bridge = CommittedEntryStateMachine.of(server, request.getServerRequest());
+    if (bridge.mustTruncate()) {
+      throw new IOException("who must truncate its log first does not stand");
+    }
+    bridge.storage().requireVote();
+    bridge.storage().syncVote(request);
+  }
+
+  private CompletableFuture<RequestVoteReplyProto> askPreVote(RequestVoteRequestProto request) {
+    try {
+      prepareToStand(request);
+      return sendVote(request).thenCompose(body -> parsed(RequestVoteReplyProto.parser(), body));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
   private RequestVoteReplyProto sendVoteRequest(RequestVoteRequestProto request)
       throws IOException {
-    return ask(
-        request.getServerRequest(),
-        WireMessage.VOTE,
-        request,
-        WireMessage.VOTE_REPLY,
-        RequestVoteReplyProto.parser());
+    CompletableFuture<byte[]> answer = controlInbox.openVotes().track(sendVote(request));
+    return WireMessage.parse(RequestVoteReplyProto.parser(), await(answer));
+  }
+
+  private CompletableFuture<byte[]> sendVote(RequestVoteRequestProto request) throws IOException {
+    return send(request.getServerRequest(), WireMessage.VOTE, request, WireMessage.VOTE_REPLY);
   }
 
   @Override
@@ -336,17 +385,23 @@ final class MemberRpc implements RaftServerRpc {
   private <T> T ask(
       RaftRpcRequestProto header, byte type, MessageLite request, byte replyType, Parser<T> parser)
       throws IOException {
+    return WireMessage.parse(parser, await(send(header, type, request, replyType)));
+  }
+
+  private CompletableFuture<byte[]> send(
+      RaftRpcRequestProto header, byte type, MessageLite request, byte replyType)
+      throws IOException {
     PeerLinks links = peers.get(RaftPeerId.valueOf(header.getReplyId()));
     if (links == null) {
       throw new IOException("no address of " + header.getReplyId().toStringUtf8());
     }
-    Invariant.check(!control.isInside() && !appends.isInside(), "a loop would wait for itself");
     PeerAsks.Ask ask = new PeerAsks.Ask(type, new WireMessage(request), replyType);
     control.execute(() -> links.asks().put(links.control(), ask));
-    return WireMessage.parse(parser, await(ask.answer()));
+    return ask.answer();
   }
 
   private byte[] await(CompletableFuture<byte[]> answer) throws IOException {
+    Invariant.check(!control.isInside() && !appends.isInside(), "a loop would wait for itself");
     try {
       return answer.get(requestTimeoutMs, TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
@@ -355,6 +410,7 @@ final class MemberRpc implements RaftServerRpc {
       answer.cancel(false);
       throw new IOException("no answer within " + requestTimeoutMs + " ms", e);
     } catch (InterruptedException e) {
+      answer.cancel(false);
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while a member was asked");
     }

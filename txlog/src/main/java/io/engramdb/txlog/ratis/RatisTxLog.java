@@ -73,7 +73,9 @@ public final class RatisTxLog implements TxLog {
   /** Of a member that joins, until it has. */
   private @Nullable Admission admission;
 
+  private @Nullable EarlyInspection early;
   private boolean used;
+  private boolean closed;
 
   /** Everything that exists only while the member runs. */
   private record Running(
@@ -86,6 +88,7 @@ public final class RatisTxLog implements TxLog {
       Membership membership,
       MemberGate gate,
       MemberAddresses addresses,
+      LastAppend lastAppend,
       LogDisk disk) {}
 
   /** A member that is not started yet; nothing is touched. */
@@ -109,6 +112,24 @@ public final class RatisTxLog implements TxLog {
   }
 
   @Override
+  public synchronized void expectStart(LogPosition snapshot) {
+    discardEarlyInspection();
+    if (!used
+        && !closed
+        && !config.create()
+        && config.selfMember().role() != Member.Role.LOG_VOTER) {
+      early = new EarlyInspection(config.withSnapshot(snapshot));
+    }
+  }
+
+  private void discardEarlyInspection() {
+    if (early != null) {
+      early.discard();
+      early = null;
+    }
+  }
+
+  @Override
   public synchronized void start(LogListener listener, LogPosition snapshot) throws IOException {
     config = config.withSnapshot(snapshot);
     start(listener);
@@ -119,11 +140,14 @@ public final class RatisTxLog implements TxLog {
     Invariant.check(!used, "log of %s was started before", config.self());
     used = true;
     RatisVersion.check();
-    MemberDirectory directory = MemberDirectory.open(config);
+    EarlyInspection.Result inspected = early == null ? null : early.take(config.snapshot());
+    early = null;
+    MemberDirectory directory =
+        inspected == null ? MemberDirectory.open(config) : inspected.directory();
     boolean started = false;
     try {
       fence.open(directory.root(), config.selfMember());
-      running = start(directory, listener);
+      running = start(directory, listener, inspected == null ? null : inspected.recovery());
       GuardProbe.run(server(), appendGuard);
       join(directory, listener);
       if (!config.create()) {
@@ -160,10 +184,12 @@ public final class RatisTxLog implements TxLog {
     }
   }
 
-  private Running start(MemberDirectory directory, LogListener listener) throws IOException {
+  private Running start(
+      MemberDirectory directory, LogListener listener, @Nullable LogRecovery inspected)
+      throws IOException {
     LogPosition floor = floor(directory);
     LogPosition begin = config.snapshot().index() >= floor.index() ? config.snapshot() : floor;
-    LogRecovery recovery = new LogRecovery(directory, begin);
+    LogRecovery recovery = inspected != null ? inspected : new LogRecovery(directory, begin);
     recovery.prepare(config);
     StorageGuard storage = new StorageGuard(directory, recovery, failure -> end(listener, failure));
     try {
@@ -229,6 +255,7 @@ public final class RatisTxLog implements TxLog {
             new Membership(server, division, commits),
             gate,
             rpc.addresses(),
+            rpc.lastAppend(),
             new LogDisk(directory, division, bridge, floor));
     termSource = division;
     commits.begin(division);
@@ -239,6 +266,7 @@ public final class RatisTxLog implements TxLog {
     bridge.logOpened(division.getRaftLog());
     serverStarted = true;
     rpc.watchMembership(division, changes::changed);
+    rpc.watchLeaders(division);
     return all;
   }
 
@@ -334,9 +362,21 @@ public final class RatisTxLog implements TxLog {
       pace.suspend();
     }
     Running now = running;
-    return now == null
-        ? ProposeResult.UNAVAILABLE
-        : now.submission.propose(epoch, sequence, kind, payload, offset, length, position);
+    if (now == null) {
+      return ProposeResult.UNAVAILABLE;
+    }
+    now.lastAppend.mark();
+    return now.submission.propose(epoch, sequence, kind, payload, offset, length, position);
+  }
+
+  @Override
+  public long nanosSinceLastAppend() {
+    Running now = running;
+    if (now == null) {
+      return 0;
+    }
+    long nowNanos = System.nanoTime();
+    return Math.max(0, nowNanos - now.lastAppend.nanos());
   }
 
   @Override
@@ -462,6 +502,8 @@ public final class RatisTxLog implements TxLog {
 
   @Override
   public synchronized void close() {
+    closed = true;
+    discardEarlyInspection();
     fence.close();
     Running now = running;
     if (now == null) {

@@ -96,6 +96,10 @@ final class SimMember {
   private boolean ready;
   private long lastSequence;
   private long lastAppendNs;
+
+  /** The last proposal or received entry, or the start. */
+  private long lastRecordNs;
+
   private @Nullable Transfer transfer;
   private long membershipIndex = -1;
   private @Nullable CompletableFuture<Void> membershipDone;
@@ -116,6 +120,7 @@ final class SimMember {
   }
 
   void start() {
+    lastRecordNs = cluster.nowNs();
     readMembers();
     armElectionTimer();
   }
@@ -150,11 +155,16 @@ final class SimMember {
       return ProposeResult.FENCED;
     }
     lastSequence = sequence;
+    lastRecordNs = cluster.nowNs();
     proposedTerms.add(disk.term);
     append(new SimEntry(disk.term, kind, epoch, sequence, payload, null));
     position.term = disk.term;
     position.index = disk.lastIndex();
     return ProposeResult.APPENDED;
+  }
+
+  long nanosSinceLastAppend() {
+    return cluster.nowNs() - lastRecordNs;
   }
 
   CompletableFuture<Void> transferLeadership(@Nullable String target, long timeoutNs) {
@@ -599,6 +609,7 @@ final class SimMember {
       }
       if (index > disk.lastIndex()) {
         disk.log.add(entry);
+        lastRecordNs = cluster.nowNs();
         membersMayDiffer |= entry.members() != null;
       }
     }

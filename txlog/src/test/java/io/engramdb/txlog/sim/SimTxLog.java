@@ -106,6 +106,11 @@ public final class SimTxLog implements TxLog {
   }
 
   @Override
+  public long nanosSinceLastAppend() {
+    return member == null ? 0 : member.nanosSinceLastAppend();
+  }
+
+  @Override
   public CompletableFuture<Void> transferLeadership(@Nullable String target, long timeoutMs) {
     if (member == null) {
       return CompletableFuture.failedFuture(new IOException("log of " + name + " is closed"));

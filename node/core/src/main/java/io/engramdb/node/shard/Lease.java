@@ -4,10 +4,9 @@ package io.engramdb.node.shard;
  * The primary's commit-witnessed lease.
  *
  * <p>A record of the present term that was submitted at t and is committed proves that a majority
- * followed this primary after t. Every later primary therefore was elected after t, and waits
- * {@link #waitOutNanos} before it answers: until t + D nobody else does. This needs no assumption
- * on who acknowledged, only leader completeness and clocks of nearly the same rate. Shard thread
- * only.
+ * has it. Every later primary therefore appended it after t, and waits {@link #waitOutNanos} from
+ * its last append: until t + D nobody else does. This needs no assumption on who acknowledged, only
+ * leader completeness and clocks of nearly the same rate. Shard thread only.
  */
 public final class Lease {
 
@@ -36,7 +35,7 @@ public final class Lease {
     return durationNanos / NANOS_PER_MS;
   }
 
-  /** How long a new primary stays silent after its election. */
+  /** How long a new primary stays silent after its last append of an older term. */
   public long waitOutNanos() {
     return durationNanos + durationNanos * CLOCK_DRIFT_PERCENT / 100;
   }

@@ -7,9 +7,11 @@ import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.snapshot.objects.sealed.MissingKeyException;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
+import io.engramdb.txlog.api.LogPosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,12 @@ public final class ShardRestorer {
    * @throws IOException if the directory can't be read at all, or a snapshot needs a later build
    */
   public @Nullable LoadedSnapshot newest(LoadProgress progress) throws IOException {
+    return newest(progress, _ -> {});
+  }
+
+  /** The same; {@code onLoad} gets the log position of each snapshot before it is loaded. */
+  public @Nullable LoadedSnapshot newest(LoadProgress progress, Consumer<LogPosition> onLoad)
+      throws IOException {
     List<SnapshotManifest> all = directory.list();
     UUID incarnation = null;
     for (SnapshotManifest each : all) {
@@ -73,6 +81,8 @@ public final class ShardRestorer {
         LOG.warn("snapshot {} is of another history, it is passed over", each.name());
         continue;
       }
+      onLoad.accept(
+          each.index() < 0 ? LogPosition.NONE : new LogPosition(each.term(), each.index()));
       LoadedSnapshot loaded = tryLoad(each, progress.beginSnapshot(each.sizeBytes()));
       if (loaded != null) {
         return loaded;

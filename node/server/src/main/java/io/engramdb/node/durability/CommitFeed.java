@@ -194,7 +194,7 @@ final class CommitFeed implements LogListener {
 
   @Override
   public void onElected(long term) {
-    // The wait for older leases counts from this call, not from when the shard hears of it.
+    // The election's time is that of this call, not of when the shard hears of it.
     long electedNanos = scheduler.nanoTime();
     elected = true;
     put(to -> to.elected(term, electedNanos));

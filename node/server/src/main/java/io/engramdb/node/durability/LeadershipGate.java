@@ -67,6 +67,10 @@ final class LeadershipGate {
 
   private long electedTerm;
   private long electedNanos;
+
+  /** No older lease rests on a record that was submitted later (R14). */
+  private long leasesBeganNanos;
+
   private long readyTerm;
   private boolean skipsWait;
   private long seedlessTerm;
@@ -169,6 +173,10 @@ final class LeadershipGate {
     }
     electedTerm = term;
     electedNanos = nanos;
+    // The log is asked first, so that a pause between the two readings lengthens the wait.
+    long quietNanos = log.nanosSinceLastAppend();
+    long nowNanos = scheduler.nanoTime();
+    leasesBeganNanos = nowNanos - Math.max(quietNanos, nowNanos - nanos);
     readyTerm = 0;
     skipsWait = false;
     wasLoading = shard.state() == ShardState.LOADING;
@@ -244,9 +252,9 @@ final class LeadershipGate {
 
   /** How long the promotion still waits, for older leases and then for its check. */
   private long waitNanos() {
-    long waited = scheduler.nanoTime() - electedNanos;
-    long left = skipsWait ? 0 : shard.lease().waitOutNanos() - waited;
-    return left <= 0 && waited < MAX_CHECK_NANOS && check.delaysPromotion()
+    long nowNanos = scheduler.nanoTime();
+    long left = skipsWait ? 0 : shard.lease().waitOutNanos() - (nowNanos - leasesBeganNanos);
+    return left <= 0 && nowNanos - electedNanos < MAX_CHECK_NANOS && check.delaysPromotion()
         ? CHECK_AGAIN_NANOS
         : left;
   }

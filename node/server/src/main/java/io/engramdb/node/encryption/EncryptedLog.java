@@ -93,6 +93,11 @@ public final class EncryptedLog implements TxLog {
   }
 
   @Override
+  public void expectStart(LogPosition snapshot) {
+    log.expectStart(snapshot);
+  }
+
+  @Override
   public void start(LogListener listener) throws IOException {
     log.start(new DecryptingListener(listener, keys));
   }
@@ -145,6 +150,11 @@ public final class EncryptedLog implements TxLog {
   @Override
   public long leaderCommitIndex() {
     return log.leaderCommitIndex();
+  }
+
+  @Override
+  public long nanosSinceLastAppend() {
+    return log.nanosSinceLastAppend();
   }
 
   @Override

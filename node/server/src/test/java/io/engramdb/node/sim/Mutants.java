@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.LongUnaryOperator;
 
 /** Logs that leave out what rules ask of them. */
 final class Mutants {
@@ -24,8 +25,26 @@ final class Mutants {
       case "matchByIndex" -> (node, log) -> proxy(TxLog.class, log, new MatchByIndex(log));
       case "aheadOfTheMajority" -> (node, log) -> proxy(TxLog.class, log, new TooEarly(log));
       case "anyRelease" -> (node, log) -> proxy(TxLog.class, log, new AnyRelease(log));
+      case "earlyLastAppend" -> (node, log) -> withQuietTime(log, nanos -> nanos + 25_000_000);
+      case "noAppendAtStart" -> Mutants::forgetsAppendsBeforeItsStart;
       default -> throw new IllegalArgumentException(name);
     };
+  }
+
+  private static TxLog withQuietTime(TxLog log, LongUnaryOperator change) {
+    return proxy(
+        TxLog.class,
+        log,
+        (method, _) ->
+            method.equals("nanosSinceLastAppend")
+                ? change.applyAsLong(log.nanosSinceLastAppend())
+                : PASS);
+  }
+
+  private static TxLog forgetsAppendsBeforeItsStart(SimNode node, TxLog log) {
+    long startNanos = node.scheduler().nanoTime();
+    return withQuietTime(
+        log, nanos -> nanos < node.scheduler().nanoTime() - startNanos ? nanos : 60_000_000_000L);
   }
 
   @FunctionalInterface

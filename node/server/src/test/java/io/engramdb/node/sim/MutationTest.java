@@ -27,7 +27,7 @@ class MutationTest {
   }
 
   static List<Row> rows() {
-    return Stream.of(lossRows(), leaseRows(), epochRows(), availabilityRows())
+    return Stream.of(lossRows(), leaseRows(), waitRows(), epochRows(), availabilityRows())
         .flatMap(List::stream)
         .toList();
   }
@@ -130,6 +130,15 @@ class MutationTest {
             "shard.CommandExecutor$Context",
             redirects("whenCommitted", "whenCommitted", "shard.ShardMutants"),
             "aGrantThatIsLostWasNeverGiven"),
+        new Row(
+            Mutation.wrapping("R15 commits are matched by index", "matchByIndex"),
+            "aRecordThatWasLostIsForgotten"),
+        new Row(
+            Mutation.wrapping("no epoch fence", "noFence"), "theLogRefusesWhatAnOldEpochExecuted"));
+  }
+
+  private static List<Row> waitRows() {
+    return List.of(
         row(
             "R14 the lease duration is the node's",
             "durability.LeadershipGate",
@@ -141,10 +150,16 @@ class MutationTest {
             answers("waitOutNanos", 0),
             "aNewPrimaryWaitsForTheOldLease"),
         new Row(
-            Mutation.wrapping("R15 commits are matched by index", "matchByIndex"),
-            "aRecordThatWasLostIsForgotten"),
+            Mutation.wrapping("R14 the wait is 25 ms too short", "earlyLastAppend"),
+            "aLateElectionStillWaitsForTheRest"),
         new Row(
-            Mutation.wrapping("no epoch fence", "noFence"), "theLogRefusesWhatAnOldEpochExecuted"));
+            Mutation.wrapping("R14 a restart forgets the last append", "noAppendAtStart"),
+            "aRestartedSuccessorWaitsFromItsStart"),
+        row(
+            "R14 the wait counts from the election",
+            "durability.LeadershipGate",
+            skips("elected", "nanosSinceLastAppend"),
+            "theWaitCountsFromTheLastAppend"));
   }
 
   private static List<Row> epochRows() {

@@ -571,6 +571,43 @@ final class Schedules {
     check(!reader.replies().contains("a2"), "a stale read");
   }
 
+  /** R14: a successor that has appended nothing for a lease's duration serves at once. */
+  void theWaitCountsFromTheLastAppend() {
+    begin();
+    world.log().isolate("n1");
+    world.runFor(270);
+    world.log().forceElection("n2");
+    lead(second, 50);
+    check(call(second, "GET", "x").equals("a"), "the write is there");
+  }
+
+  /** R14: the append that renewed the lease came shortly before the election. */
+  void aLateElectionStillWaitsForTheRest() {
+    begin();
+    world.log().isolate("n1");
+    world.runFor(150);
+    promote(second);
+    check(call(second, "SET", "x", "b").equals("+OK"), "the new primary takes writes");
+    TestClient reader = send(primary, "GET", "x");
+    world.runFor(4_000);
+    check(!reader.replies().contains("a"), "a stale read");
+  }
+
+  /** R14: a restarted member does not know when it appended the record behind the lease. */
+  void aRestartedSuccessorWaitsFromItsStart() {
+    begin();
+    call(primary, "SET", "x", "a2");
+    world.runFor(10);
+    second.crash();
+    world.log().isolate("n1");
+    world.start(second);
+    promote(second);
+    check(call(second, "SET", "x", "b").equals("+OK"), "the new primary takes writes");
+    TestClient reader = send(primary, "GET", "x");
+    world.runFor(4_000);
+    check(!reader.replies().contains("a2"), "a stale read");
+  }
+
   /** A1: a read that waits for a write needs a lease when it leaves. */
   void aParkedReadNeedsTheLeaseToo() {
     begin();

@@ -77,6 +77,11 @@ final class WatchedTxLog implements TxLog {
   }
 
   @Override
+  public long nanosSinceLastAppend() {
+    return log.nanosSinceLastAppend();
+  }
+
+  @Override
   public CompletableFuture<Void> transferLeadership(@Nullable String target, long timeoutMs) {
     if (node.shard().state().leads() && node.shard().pipeline().inFlightCount() > 0) {
       world.violation(node.name() + " transfers with records that are not committed");
