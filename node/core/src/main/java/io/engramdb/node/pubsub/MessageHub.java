@@ -233,6 +233,10 @@ public final class MessageHub {
     shard.runEnded();
   }
 
+  public boolean publishesKeyspaceEvents() {
+    return events.isOn();
+  }
+
   /** Which events of keys are published: the letters of {@code notify-keyspace-events}. */
   public void configureEvents(String letters) {
     eventLetters = letters;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.Routing.Policy;
@@ -48,6 +49,9 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   /** Whether the shard has another primary now. */
   boolean replaced;
 
+  /** Endpoint time at which that became known. */
+  long replacedMs;
+
   /** Null unless every unanswered write that has run has a receipt. */
   @Nullable Promise promise;
 
@@ -66,7 +70,9 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   @Nullable End end;
   String reason = "the node is not the primary";
   long lastActiveMs;
-  long retryAtMs;
+
+  /** Until then, requests that can publish wait for the subscribers to reach this primary. */
+  long headStartEndMs;
 
   /** The operation whose output is arriving. */
   @Nullable Operation receiving;
@@ -82,6 +88,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   private final TransactionCursor transaction;
   private @Nullable Request answering;
   private boolean promiseEnds;
+  private long retryAtMs;
   private int totalBytes;
   private int receivedBytes;
 
@@ -102,6 +109,29 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     return attached && !refused && !halfClosed && end == null && endpoint.nowMs() >= retryAtMs;
   }
 
+  boolean isReadyFor(Operation operation) {
+    return isReady() && (endpoint.nowMs() >= headStartEndMs || !canPublish(operation));
+  }
+
+  private boolean canPublish(Operation operation) {
+    CommandSpec spec = operation.spec;
+    return operation.policy == Policy.EXEC
+        || (spec != null && (spec.runsScript() || spec.has(CommandFlag.PUBLISHES)))
+        || (spec != null && spec.usesData() && endpoint.host.publishesKeyspaceEvents());
+  }
+
+  /** Whether the link could end now without costing the client a reply or its connection. */
+  boolean isRecoverable() {
+    return receiving == null
+        && !repliedEarly
+        && !halfClosed
+        && (!holdsUnrepeatable() || Recovery.isPossible(this));
+  }
+
+  boolean holdsUnrepeatable() {
+    return pending.stream().anyMatch(each -> !each.isRepeatable() && !each.operation.isComplete());
+  }
+
   /** Whether only this endpoint's other links delay it, which must time nothing out. */
   boolean awaitsItsTurn() {
     return link.isQueued() && endpoint.primaries.isAcceptingLinks(node);
@@ -110,6 +140,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   /** Whether a request needs no controls, and its reply is the next output of the link. */
   boolean takesLocalReads() {
     return isReady()
+        && endpoint.nowMs() >= headStartEndMs
         && !replaced
         && pending.isEmpty()
         && transaction.isIdle()

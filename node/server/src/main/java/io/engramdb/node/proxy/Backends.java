@@ -19,6 +19,12 @@ final class Backends {
   /** How long a replaced primary may stay silent about the requests that it holds. */
   private static final long REPLACED_GRACE_MS = 1000;
 
+  /**
+   * The same if receipts settle them. A failure's silence has lasted longer when its successor is
+   * known, whereas a primary that hands over answers within this time.
+   */
+  private static final long RECOVERABLE_SILENCE_MS = 200;
+
   private static final long MIN_SILENCE_MS = 3 * RelayHost.HEARTBEAT_MS;
 
   final List<Backend> all = new ArrayList<>(1);
@@ -63,7 +69,7 @@ final class Backends {
             dispatcher,
             route,
             listener -> endpoint.host.connect(primary, listener, connection));
-    backend.retryAtMs = endpoint.primaries.usableAtMs(route);
+    backend.headStartEndMs = endpoint.primaries.headStartEndMs(route);
     all.add(backend);
     endpoint.host.attach(backend, mirror);
     return backend;
@@ -191,7 +197,7 @@ final class Backends {
       Route route = routes.ofShard(backend.route.shard());
       boolean replaced = route == null || (route.isLive() && !backend.node.equals(route.primary()));
       if (replaced && !backend.replaced) {
-        backend.lastActiveMs = endpoint.nowMs();
+        backend.replacedMs = endpoint.nowMs();
       } else if (!replaced) {
         backend.route = requireNonNull(route);
       }
@@ -214,23 +220,28 @@ final class Backends {
               || mirror.state.tracking != null;
       if (!awaited || backend.paused || backend.node.local() || backend.awaitsItsTurn()) {
         backend.lastActiveMs = now;
-      } else if (now - backend.lastActiveMs > patienceMs(backend)) {
+      } else if (isOverdue(backend, now)) {
         for (Request request : backend.pending) {
           if (request.operation.waitingSinceMs == 0) {
             request.operation.waitingSinceMs = backend.lastActiveMs;
           }
         }
         backend.closed("the primary does not answer");
+      } else if (backend.replaced) {
+        endpoint.retrySoon(dispatcher.client);
       }
     }
   }
 
-  private long patienceMs(Backend backend) {
+  private boolean isOverdue(Backend backend, long nowMs) {
+    long silentMs = nowMs - backend.lastActiveMs;
     if (backend.replaced) {
-      return REPLACED_GRACE_MS;
+      return Math.min(silentMs, nowMs - backend.replacedMs) > REPLACED_GRACE_MS
+          || (silentMs > RECOVERABLE_SILENCE_MS && backend.isRecoverable());
     }
     Request oldest = backend.pending.peekFirst();
-    return Math.max(MIN_SILENCE_MS, oldest != null && oldest.optional ? 0 : endpoint.timeoutMs());
+    return silentMs
+        > Math.max(MIN_SILENCE_MS, oldest != null && oldest.optional ? 0 : endpoint.timeoutMs());
   }
 
   void remove(Backend backend) {

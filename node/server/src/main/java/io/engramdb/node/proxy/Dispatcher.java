@@ -240,7 +240,7 @@ final class Dispatcher {
     }
     Route route = request.route(routes);
     Backend backend = route == null ? null : backends.to(route);
-    if (backend == null || !backend.isReady()) {
+    if (backend == null || !backend.isReadyFor(request.operation)) {
       if (backend != null && backend.awaitsItsTurn()) {
         request.operation.waitingSinceMs = 0;
       }
@@ -299,10 +299,7 @@ final class Dispatcher {
     Operation partial = backend.receiving;
     // A shard without slots may not know the cluster's users yet.
     boolean killed = backend.end == Backend.End.KILLED && !backend.route.slots().isEmpty();
-    boolean unknownOutcome =
-        backend.end == Backend.End.LOST
-            && backend.pending.stream()
-                .anyMatch(request -> !request.isRepeatable() && !request.operation.isComplete());
+    boolean unknownOutcome = backend.end == Backend.End.LOST && backend.holdsUnrepeatable();
     boolean abandoned = backend.halfClosed && !backend.pending.isEmpty();
     if (killed
         || (unknownOutcome && !Recovery.isPossible(backend))

@@ -56,6 +56,8 @@ interface EndpointHost {
 
   boolean isRegion();
 
+  boolean publishesKeyspaceEvents();
+
   /** Whether a CONFIG SET must run on every primary. */
   boolean configuresAllShards(Args request);
 

@@ -17,7 +17,7 @@ final class LostMessages {
 
   /** Whether the messages of an answered recovery must wait for the subscribers' head start. */
   static boolean mustWait(Recovery recovery, long nowMs) {
-    return nowMs < recovery.asked().retryAtMs && !of(recovery).isEmpty();
+    return nowMs < recovery.asked().headStartEndMs && !of(recovery).isEmpty();
   }
 
   /** Publishes them on the link that has brought the receipts, ahead of any later request. */

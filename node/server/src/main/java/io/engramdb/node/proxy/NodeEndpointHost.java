@@ -130,6 +130,11 @@ record NodeEndpointHost(
   }
 
   @Override
+  public boolean publishesKeyspaceEvents() {
+    return relays.parts.hub().publishesKeyspaceEvents();
+  }
+
+  @Override
   public boolean isRegion() {
     return shard().recordsOperations();
   }

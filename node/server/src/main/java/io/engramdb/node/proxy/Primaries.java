@@ -16,7 +16,7 @@ final class Primaries {
 
   private static final long ANNOUNCE_MS = 100;
 
-  /** Subscribers get this long to reach a new primary before requests do. */
+  /** Subscribers get this long to reach a new primary before requests that can publish. */
   private static final long HEAD_START_MS = 100;
 
   /** A node counts as accepting links for this long after it has accepted one. */
@@ -26,7 +26,7 @@ final class Primaries {
     private @Nullable String failure;
     private long nextProbeMs;
     private long nextAnnouncementMs;
-    private long usableAtMs;
+    private long headStartEndMs;
     private long answeringUntilMs;
   }
 
@@ -47,7 +47,7 @@ final class Primaries {
     for (Route.Node node : current) {
       if (!nodes.containsKey(node)) {
         Status status = new Status();
-        status.usableAtMs = clock.getAsLong() + HEAD_START_MS;
+        status.headStartEndMs = clock.getAsLong() + HEAD_START_MS;
         nodes.put(node, status);
       }
     }
@@ -58,8 +58,8 @@ final class Primaries {
     return nodes.getOrDefault(node, new Status());
   }
 
-  long usableAtMs(Route route) {
-    return status(route.primary()).usableAtMs;
+  long headStartEndMs(Route route) {
+    return status(route.primary()).headStartEndMs;
   }
 
   boolean mayConnect(Route.Node node) {

@@ -236,6 +236,11 @@ public final class SidecarHost implements EndpointHost {
   }
 
   @Override
+  public boolean publishesKeyspaceEvents() {
+    return flag(SidecarView.EVENTS);
+  }
+
+  @Override
   public boolean isRegion() {
     return flag(SidecarView.REGION);
   }

@@ -33,6 +33,7 @@ record SidecarView(Map<String, String> facts, List<Route> routes, List<Route.Nod
   static final String FEATURE_VERSION = "feature-version";
   static final String SPANS = "transactions-across-shards";
   static final String REGION = "region";
+  static final String EVENTS = "keyspace-events";
   static final String OPEN = "open";
   static final String PROTECTED = "protected";
 

@@ -123,6 +123,7 @@ final class ViewPublisher {
         Integer.toString(shard.keyspaces().features().current().number()));
     facts.put(SidecarView.SPANS, yesOrNo(spanning != null && spanning.isAvailable()));
     facts.put(SidecarView.REGION, yesOrNo(shard.recordsOperations()));
+    facts.put(SidecarView.EVENTS, yesOrNo(node.hub().publishesKeyspaceEvents()));
     facts.put(SidecarView.OPEN, yesOrNo(node.users().isOpen()));
     facts.put(SidecarView.PROTECTED, yesOrNo(node.localOnly().getAsBoolean()));
     return SidecarView.of(facts, cluster, "yes".equals(facts.get("cluster-enabled")));
