@@ -23,6 +23,7 @@ import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.SlotSizes;
 import io.engramdb.node.admin.v1.SnapshotChunk;
 import io.engramdb.node.admin.v1.TransactionList;
+import io.engramdb.node.admin.v1.WarmUpRequest;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.SealKey;
 import io.grpc.Context;
@@ -120,6 +121,12 @@ public final class AdminClient implements AutoCloseable {
 
   public MemberStatus status() {
     return call(QUERY_TIMEOUT, stub -> stub.getStatus(GetStatusRequest.getDefaultInstance()));
+  }
+
+  /** Asks a replica to warm up, and returns whether a failover to it should still wait. */
+  public boolean warmUp() {
+    return call(QUERY_TIMEOUT, stub -> stub.warmUp(WarmUpRequest.getDefaultInstance()))
+        .getPending();
   }
 
   public boolean failover(String target, Duration timeout) {

@@ -24,6 +24,7 @@ final class EngramParameters {
     t.integer("primary-spreading-delay-ms", 10_000, 0, 86_400_000);
     t.integer("primary-spreading-pause-ms", 60_000, 0, 86_400_000);
     t.bool("replica-rehearsal", false);
+    t.bool("successor-warm-up", true);
     t.text("admin-bind", "").atStart();
     t.integer("admin-port", 0, 0, 65_535).atStart();
     t.integer("endpoint-port", 0, 0, 65_535).atStart();

@@ -24,6 +24,8 @@ import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.SlotSizes;
 import io.engramdb.node.admin.v1.SnapshotChunk;
 import io.engramdb.node.admin.v1.TransactionList;
+import io.engramdb.node.admin.v1.WarmUpRequest;
+import io.engramdb.node.admin.v1.WarmUpResult;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -59,6 +61,16 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void locateVoter(LocateVoterRequest request, StreamObserver<AdminEndpoint> reply) {
     respond(reply, () -> reply.onNext(shard(Permission.STATUS).locateVoter(request.getName())));
+  }
+
+  @Override
+  public void warmUp(WarmUpRequest request, StreamObserver<WarmUpResult> reply) {
+    respond(
+        reply,
+        () -> {
+          boolean pending = shard(Permission.FAILOVER).members().warmUp();
+          reply.onNext(WarmUpResult.newBuilder().setPending(pending).build());
+        });
   }
 
   @Override

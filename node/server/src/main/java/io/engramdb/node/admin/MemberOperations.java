@@ -7,6 +7,7 @@ import io.engramdb.node.command.ShardControl;
 import io.engramdb.node.command.ShardMember;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.durability.ReplicaProgress;
 import io.engramdb.txlog.api.Member;
 import io.engramdb.txlog.api.MembershipException;
 import io.engramdb.txlog.ratis.RatisTxLog;
@@ -16,16 +17,26 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Leadership transfer and changes of members. All return whether they changed anything. */
+/** Leadership transfer and changes of members. These return whether they changed anything. */
 public record MemberOperations(
     ShardInvoker invoker,
     ShardStatus status,
     ShardControl control,
     DurableShard durable,
+    ReplicaProgress progress,
     RatisTxLog log) {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberOperations.class);
   private static final long TRANSFER_TIMEOUT_MS = 10_000;
+
+  /** Returns whether a failover to this member should still wait. */
+  boolean warmUp() {
+    return invoker.call(
+        () -> {
+          progress.ownWarmUp().request();
+          return progress.ownWarmUp().isPending();
+        });
+  }
 
   boolean failover(String target) {
     CompletableFuture<Boolean> transferred = new CompletableFuture<>();

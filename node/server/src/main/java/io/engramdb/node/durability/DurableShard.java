@@ -195,7 +195,8 @@ public final class DurableShard {
    * @throws IOException if the member's directory is not what it must be
    */
   public void start() throws IOException {
-    LoadedSnapshot loaded = snapshots == null ? null : snapshots.restorer().newest(loadProgress);
+    LoadedSnapshot loaded =
+        snapshots == null ? null : snapshots.restorer().newest(loadProgress, log::expectStart);
     loadProgress.beginLog(loaded == null ? -1 : loaded.head().index());
     if (loaded == null) {
       log.start(feed);
@@ -532,7 +533,10 @@ public final class DurableShard {
           if (progress.isLagging(member)) {
             return Readiness.LAGGING;
           }
-          return isIndexing(member) ? Readiness.INDEXING : Readiness.READY;
+          if (isIndexing(member)) {
+            return Readiness.INDEXING;
+          }
+          return progress.isWarm(member) ? Readiness.WARM : Readiness.READY;
         });
   }
 

@@ -35,10 +35,15 @@ public final class ReplicaProgress {
   private final LongSupplier readableIndex;
   private final Runnable expediteDelivery;
   private final Map<String, Replica> replicas = new HashMap<>();
+  private WarmUp warmUp = WarmUp.NONE;
+  private boolean hasLed;
 
   private static final class Replica {
     long reportedIndex = -1;
     boolean loading;
+    boolean warm;
+    boolean askedToWarmUp;
+    boolean warmingUp;
     long queriedIndex = -1;
     long queriedAtNs;
 
@@ -64,9 +69,7 @@ public final class ReplicaProgress {
     this.dataReplicas = dataReplicas;
     this.readableIndex = readableIndex;
     this.expediteDelivery = expediteDelivery;
-    messages.onShardThread(
-        ShardMessages.PROGRESS_QUERY,
-        (primary, query) -> reportWhenReadable(primary, query.getIndex(), scheduler.nanoTime()));
+    messages.onShardThread(ShardMessages.PROGRESS_QUERY, this::queried);
     messages.onShardThread(ShardMessages.PROGRESS_REPORT, this::reported);
   }
 
@@ -110,6 +113,31 @@ public final class ReplicaProgress {
     return replica != null && replica.loading;
   }
 
+  /** Sets how this node prepares to lead; before it starts. */
+  public void warmUpWith(WarmUp own) {
+    warmUp = own;
+  }
+
+  public WarmUp ownWarmUp() {
+    return warmUp;
+  }
+
+  /** Whether a replica has led or rehearsed since it started. */
+  public boolean isWarm(String member) {
+    Replica replica = replicas.get(member);
+    return replica != null && replica.warm;
+  }
+
+  /** Asks a replica to warm up. Repeat it until it returns false, and then transfer leadership. */
+  public boolean awaitsWarmUp(String member) {
+    Replica replica = replicas.computeIfAbsent(member, _ -> new Replica());
+    replica.warmingUp |= !replica.askedToWarmUp;
+    replica.askedToWarmUp = true;
+    messages.send(
+        member, ShardMessages.PROGRESS_QUERY, ProgressQuery.newBuilder().setWarmUp(true).build());
+    return replica.warmingUp;
+  }
+
   /** Whether some data replicas are up, but none has served reads since this node was elected. */
   public boolean areAllLoading(Predicate<String> isUp) {
     List<String> running = dataReplicas.get().stream().filter(isUp).toList();
@@ -130,6 +158,7 @@ public final class ReplicaProgress {
       replicas.clear();
       return;
     }
+    hasLed = true;
     for (LogStatus.Peer peer : status.peers()) {
       confirm(peer.name(), Math.min(peer.matchIndex(), status.commitIndex()));
     }
@@ -140,7 +169,16 @@ public final class ReplicaProgress {
     if (replica != null) {
       replica.reportedIndex = Math.max(replica.reportedIndex, report.getIndex());
       replica.loading = report.getIndex() < 0;
+      replica.warm = report.getWarm();
+      replica.warmingUp = report.getWarmingUp();
     }
+  }
+
+  private void queried(String primary, ProgressQuery query) {
+    if (query.getWarmUp()) {
+      warmUp.request();
+    }
+    reportWhenReadable(primary, query.getIndex(), scheduler.nanoTime());
   }
 
   private void reportWhenReadable(String primary, long index, long queriedAtNs) {
@@ -149,7 +187,11 @@ public final class ReplicaProgress {
       messages.send(
           primary,
           ShardMessages.PROGRESS_REPORT,
-          ProgressReport.newBuilder().setIndex(readable).build());
+          ProgressReport.newBuilder()
+              .setIndex(readable)
+              .setWarm(hasLed || warmUp.hasRehearsed())
+              .setWarmingUp(warmUp.isPending())
+              .build());
     } else if (scheduler.nanoTime() - queriedAtNs < QUERY_LIFETIME_NS) {
       expediteDelivery.run();
       scheduler.schedule(() -> reportWhenReadable(primary, index, queriedAtNs), POLL_MS);

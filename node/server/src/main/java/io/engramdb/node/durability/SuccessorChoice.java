@@ -12,6 +12,8 @@ final class SuccessorChoice {
 
   /** How soon a member could serve as the primary; the best comes first. */
   enum Readiness {
+    /** It is ready, and its JVM has compiled a primary's code. */
+    WARM,
     READY,
     /** It could serve keys at once, but no searches. */
     INDEXING,

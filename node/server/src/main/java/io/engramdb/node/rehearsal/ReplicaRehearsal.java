@@ -11,10 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the primary's write path on scratch shards, once per process and on idle CPUs only.
+ * Runs the primary's write path on scratch shards, once per process.
  *
- * <p>It works in short bursts, and measures the machine's idle time before each. Its threads keep
- * the normal priority: one that the kernel starves would hold up every collection of the heap.
+ * <p>It works in short bursts. Unless a planned failover waits for it, each needs idle CPUs. Its
+ * threads keep the normal priority: one that the kernel starves would hold up every collection of
+ * the heap.
  */
 public final class ReplicaRehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaRehearsal.class);
@@ -47,12 +48,19 @@ public final class ReplicaRehearsal {
   }
 
   private final RehearsalHost host;
+  private final RehearsalRequest request;
   private final Machine machine;
   private final ScratchDirectories directories;
   private final Plan plan;
   private long cpuMs;
 
-  ReplicaRehearsal(RehearsalHost host, Machine machine, ScratchDirectories directories, Plan plan) {
+  ReplicaRehearsal(
+      RehearsalHost host,
+      RehearsalRequest request,
+      Machine machine,
+      ScratchDirectories directories,
+      Plan plan) {
+    this.request = request;
     this.host = host;
     this.machine = machine;
     this.directories = directories;
@@ -60,19 +68,19 @@ public final class ReplicaRehearsal {
   }
 
   /** Rehearses in the background, whenever the host allows it. Never throws. */
-  public static void start(RehearsalHost host) {
+  public static void start(RehearsalHost host, RehearsalRequest request) {
     try {
       Thread.ofPlatform()
           .name("rehearsal")
           .daemon()
           .uncaughtExceptionHandler((_, e) -> LOG.info("Rehearsal has ended: {}", e.toString()))
-          .start(() -> runStandard(host));
+          .start(() -> runStandard(host, request));
     } catch (OutOfMemoryError noThread) {
       LOG.info("Rehearsal cannot start: {}", noThread.toString());
     }
   }
 
-  private static void runStandard(RehearsalHost host) {
+  private static void runStandard(RehearsalHost host, RehearsalRequest request) {
     LinuxMachine machine = new LinuxMachine(Path.of("/"));
     // With one CPU, every burst would be in a client's way.
     if (!machine.exists() || Runtime.getRuntime().availableProcessors() < 2) {
@@ -80,7 +88,14 @@ public final class ReplicaRehearsal {
     }
     ScratchDirectories directories = ScratchDirectories.standard();
     directories.deleteAbandoned();
-    if (new ReplicaRehearsal(host, machine, directories, Plan.STANDARD).run() > 0) {
+    int rounds = 0;
+    request.accept();
+    try {
+      rounds = new ReplicaRehearsal(host, request, machine, directories, Plan.STANDARD).run();
+    } finally {
+      request.end(/* rehearsed= */ rounds > 0);
+    }
+    if (rounds > 0) {
       pause(TRIM_DELAY_MS);
       NativeHeap.trim();
     }
@@ -121,13 +136,13 @@ public final class ReplicaRehearsal {
     return finished;
   }
 
-  /** Waits until a replica has been ready for that long, and CPUs are idle. */
+  /** Waits until a replica has been ready for that long and CPUs are idle, or is asked. */
   private Configuration awaitTurn(long delayMs) throws IOException {
     long pollMs = Math.min(1000, plan.delayMs);
     for (long readyMs = 0; ; pause(pollMs)) {
       Configuration replica = host.replica();
       readyMs = replica == null ? 0 : readyMs + pollMs;
-      if (replica != null && readyMs > delayMs && isIdle() && isIdle()) {
+      if (replica != null && (request.isOpen() || (readyMs > delayMs && isIdle() && isIdle()))) {
         return replica;
       }
     }
@@ -155,14 +170,15 @@ public final class ReplicaRehearsal {
       }
       ScratchLoad load = shard.newLoad();
       for (int left = plan.steps; left > 0; ) {
-        awaitIdleCpus(threads);
+        awaitNextBurst(threads);
         left -= burst(load, left, threads);
       }
     }
   }
 
-  private void awaitIdleCpus(ScratchThreads threads) throws IOException {
-    for (long waitedMs = 0; !isIdle(); waitedMs += PROBE_MS) {
+  /** On request, the pause of one probe remains, so the load takes two thirds of a CPU at most. */
+  private void awaitNextBurst(ScratchThreads threads) throws IOException {
+    for (long waitedMs = 0; !isIdle() && !request.isOpen(); waitedMs += PROBE_MS) {
       checkMayGoOn(threads);
       if (waitedMs >= plan.patienceMs) {
         throw new IOException("the machine is busy");

@@ -76,7 +76,8 @@ record AdminAssembly(ShardAdmin backend, ShardInvoker invoker) {
                 tls::certificateExpiry,
                 () -> context.metrics().node().scrapedMs,
                 durable.shard().time()::currentMs),
-            new MemberOperations(invoker, status, control, durable, storage.log()),
+            new MemberOperations(
+                invoker, status, control, durable, peers.progress(), storage.log()),
             new SlotOperations(
                 invoker,
                 storage.shard(),

@@ -9,7 +9,7 @@ import io.engramdb.node.encryption.DataKeys;
 import io.engramdb.node.net.HttpEndpoint;
 import io.engramdb.node.net.HttpEndpoint.Page;
 import io.engramdb.node.net.IoThreads;
-import io.engramdb.node.shard.Shard;
+import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.wire.OpenFiles;
 import java.io.IOException;
 import java.util.HashMap;
@@ -149,16 +149,25 @@ final class DataMember implements MemberRuntime {
       context.tasks().add(() -> score.role(opened.durable().shard().state().leads()));
     }
     if (!context.isSnapshotter()) {
-      reportToRehearsal(context, opened.durable().shard());
+      reportToRehearsal(context, opened);
     }
     shard = opened;
     opened.listen();
     return opened;
   }
 
-  private void reportToRehearsal(ShardContext context, Shard opened) {
+  private void reportToRehearsal(ShardContext context, ShardRuntime opened) {
     ReplicaWatch.Entry entry = node.replicas().add(configuration);
-    context.tasks().add(() -> entry.report(opened.state(), shutdown.isRunning(), context.budget()));
+    SuccessorWarmUp warmUp = new SuccessorWarmUp(configuration, node.replicas());
+    opened.warmUpWith(warmUp);
+    context
+        .tasks()
+        .add(
+            () -> {
+              ShardState state = opened.durable().shard().state();
+              entry.report(state, shutdown.isRunning(), context.budget());
+              warmUp.sample(state, opened.durable().appliedIndex(), context.scheduler().nanoTime());
+            });
     context.stopTasks().add(entry::remove);
   }
 

@@ -26,7 +26,7 @@ final class NodeRehearsal implements RehearsalHost {
   }
 
   static void start(NodeRuntime node) {
-    ReplicaRehearsal.start(new NodeRehearsal(node));
+    ReplicaRehearsal.start(new NodeRehearsal(node), node.replicas().request);
   }
 
   @Override

@@ -61,7 +61,7 @@ final class NodeRuntime {
         limitMb != null && shares == 1 && MemorySizing.leavesSmallPool(limitMb << 20, heapBytes)
             ? MemorySizing.poolBytes(limitMb << 20)
             : 0;
-    replicas = new ReplicaWatch(nativeShareBytes);
+    replicas = new ReplicaWatch(nativeShareBytes, System::nanoTime);
   }
 
   ReplicaWatch replicas() {

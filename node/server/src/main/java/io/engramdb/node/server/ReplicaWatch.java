@@ -2,9 +2,11 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.node.rehearsal.RehearsalRequest;
 import io.engramdb.node.shard.ShardState;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,8 @@ final class ReplicaWatch {
 
   private static final long MIN_SPARE_NATIVE_BYTES = 96L << 20;
 
+  final RehearsalRequest request;
+
   private final List<Entry> entries = new CopyOnWriteArrayList<>();
   private final long nativeShareBytes;
 
@@ -25,6 +29,7 @@ final class ReplicaWatch {
   final class Entry {
     private final Configuration configuration;
     private volatile boolean following;
+    private volatile boolean rehearsesUnasked;
     private volatile long spareHeapBytes;
     private volatile long spareNativeBytes;
 
@@ -34,7 +39,8 @@ final class ReplicaWatch {
 
     /** Call periodically on the shard thread, which owns the budget. */
     void report(ShardState state, boolean stopping, MemoryBudget budget) {
-      following = state == ShardState.FOLLOWING && !stopping && configuration.flag(DIRECTIVE);
+      following = state == ShardState.FOLLOWING && !stopping;
+      rehearsesUnasked = configuration.flag(DIRECTIVE);
       if (following) {
         spareHeapBytes = budget.availableBytes();
         spareNativeBytes =
@@ -50,7 +56,8 @@ final class ReplicaWatch {
     }
   }
 
-  ReplicaWatch(long nativeShareBytes) {
+  ReplicaWatch(long nativeShareBytes, LongSupplier nanoTime) {
+    request = new RehearsalRequest(nanoTime);
     // Without a memory limit, the sum of the shares would overflow.
     this.nativeShareBytes = Math.min(nativeShareBytes, 1L << 50);
   }
@@ -67,7 +74,7 @@ final class ReplicaWatch {
     long heapBytes = 0;
     long nativeBytes = 0;
     for (Entry entry : entries) {
-      if (!entry.following) {
+      if (!entry.following || !(entry.rehearsesUnasked || request.isOpen())) {
         return null;
       }
       replica = entry.configuration;

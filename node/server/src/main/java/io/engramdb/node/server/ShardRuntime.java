@@ -8,6 +8,7 @@ import io.engramdb.node.command.CatalogPort;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
+import io.engramdb.node.durability.WarmUp;
 import io.engramdb.node.engine.ColdReadException;
 import io.engramdb.node.monitoring.MonitoringPages;
 import io.engramdb.node.net.RespServer;
@@ -155,6 +156,11 @@ final class ShardRuntime {
         context.configuration(),
         storage.members(),
         peers.news());
+  }
+
+  /** Call it before {@link #listen}. */
+  void warmUpWith(WarmUp warmUp) {
+    peers.progress().warmUpWith(warmUp);
   }
 
   /** Accepts clients, which get -LOADING. A port conflict fails here, before a log is created. */

@@ -2,7 +2,6 @@ package io.engramdb.node.server;
 
 import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.engine.ShardSlots;
-import io.engramdb.node.peer.ClusterNews;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.node.spreading.PrimarySpreader;
 import io.engramdb.node.spreading.Site;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record SpreadingAssembly(
     Site site,
     StorageAssembly storage,
-    ClusterNews news,
+    PeerAssembly peers,
     ShardPicture status,
     ShardOperations.Stopper stopper)
     implements SpreadingMember {
@@ -38,7 +37,7 @@ record SpreadingAssembly(
         new Site(settings.self().name(), context.health().processId(), settings.self().zone());
     PrimarySpreader spreader =
         new PrimarySpreader(
-            new SpreadingAssembly(site, storage, peers.news(), status, stopper),
+            new SpreadingAssembly(site, storage, peers, status, stopper),
             context.configuration(),
             () -> TimeUnit.NANOSECONDS.toMillis(context.scheduler().nanoTime()),
             settings.log().create() && !settings.log().joining(),
@@ -104,12 +103,17 @@ record SpreadingAssembly(
 
   @Override
   public List<ShardDescriptor> otherShards() {
-    return news.others();
+    return peers.news().others();
   }
 
   @Override
   public long transferCount() {
     return storage.durable().handOverCount();
+  }
+
+  @Override
+  public boolean awaitsWarmUp(String target) {
+    return peers.progress().awaitsWarmUp(target);
   }
 
   @Override
@@ -133,6 +137,6 @@ record SpreadingAssembly(
 
   @Override
   public void broadcast(byte[] message) {
-    news.addresses().forEach(address -> storage.log().cluster().send(address, message));
+    peers.news().addresses().forEach(address -> storage.log().cluster().send(address, message));
   }
 }

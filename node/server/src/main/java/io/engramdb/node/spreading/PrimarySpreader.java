@@ -120,7 +120,7 @@ public final class PrimarySpreader {
         moves = SpreadingPlan.moves(view);
       }
       Site target = moves.get(own.shard());
-      if (target != null) {
+      if (target != null && !member.awaitsWarmUp(target.member())) {
         transferIfAlive(target.member(), nowMs);
       }
     }

@@ -37,6 +37,11 @@ public interface SpreadingMember {
   /** How many leadership transfers this node has begun, for any reason. */
   long transferCount();
 
+  /** Asks a replica to warm up for leading, and returns whether the transfer should wait. */
+  default boolean awaitsWarmUp(String target) {
+    return false;
+  }
+
   void transferLeadership(String target, Runnable onFailure);
 
   void send(String member, byte[] message);

@@ -31,6 +31,7 @@ class ReplicaRehearsalTest {
 
   private final Path memory = Files.createTempDirectory(Path.of("/dev/shm"), "engram-test-");
   private final ScratchDirectories directories = new ScratchDirectories(List.of(memory));
+  private final RehearsalRequest request = new RehearsalRequest(System::nanoTime);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
 
@@ -106,7 +107,7 @@ class ReplicaRehearsalTest {
 
   private int rehearse(TestMachine machine, int steps) {
     Plan plan = new Plan(1, 1, steps, 1, CPU_LIMIT_MS, 500);
-    return new ReplicaRehearsal(machine.host, machine, directories, plan).run();
+    return new ReplicaRehearsal(machine.host, request, machine, directories, plan).run();
   }
 
   private void assertLoggedOnly(String text) {
@@ -130,6 +131,15 @@ class ReplicaRehearsalTest {
       }
     }
     return false;
+  }
+
+  @Test
+  void onRequestItFinishesOnABusyMachine() throws Exception {
+    request.accept();
+    request.make();
+
+    assertEquals(1, rehearse(new TestMachine(new ScratchHost(), () -> false), 200));
+    assertLoggedOnly("Rehearsed");
   }
 
   @Test
@@ -195,7 +205,8 @@ class ReplicaRehearsalTest {
         new ScratchDirectories(List.of(memory.resolve("no"), Path.of("/proc")));
     Plan plan = new Plan(1, 3, 1, 10, CPU_LIMIT_MS, 1);
     assertEquals(
-        0, new ReplicaRehearsal(host, new TestMachine(host, () -> true), none, plan).run());
+        0,
+        new ReplicaRehearsal(host, request, new TestMachine(host, () -> true), none, plan).run());
     assertEquals(List.of(), host.ports());
     assertLoggedOnly("tmpfs");
   }

@@ -19,7 +19,7 @@ class ReplicaWatchTest {
   private static final Map<String, String> ON = Map.of("ENGRAM_REPLICA_REHEARSAL", "yes");
 
   private final MemoryBudget budget = new MemoryBudget(512L << 20);
-  private final ReplicaWatch watch = new ReplicaWatch(NativeBudget.UNLIMITED);
+  private final ReplicaWatch watch = new ReplicaWatch(NativeBudget.UNLIMITED, System::nanoTime);
 
   private static Configuration configuration(Map<String, String> environment)
       throws ConfigException {
@@ -57,7 +57,7 @@ class ReplicaWatchTest {
     entry.report(ShardState.FOLLOWING, false, budget);
     assertNull(watch.replica());
 
-    ReplicaWatch limited = new ReplicaWatch(32L << 20);
+    ReplicaWatch limited = new ReplicaWatch(32L << 20, System::nanoTime);
     limited
         .add(configuration(ON))
         .report(ShardState.FOLLOWING, false, new MemoryBudget(512L << 20));

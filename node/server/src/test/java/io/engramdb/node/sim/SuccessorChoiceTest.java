@@ -3,6 +3,7 @@ package io.engramdb.node.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.shard.ShardState;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,26 @@ class SuccessorChoiceTest {
     assertTrue(primary.durable().handOver(null, 10_000, _ -> {}));
 
     assertTrue(world.runUntil(() -> world.node(idle).shard().state() == ShardState.LEADING, 200));
+    assertEquals(List.of(), world.violations());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n2", "n3"})
+  void aTransferPrefersAReplicaThatHasLed(String former) {
+    SimWorld world = SimWorld.plain(7);
+    world.nodes().forEach(node -> node.shard().keyspaces().features().set(FeatureVersion.LATEST));
+    for (String name : List.of(former, "n1")) {
+      SimNode node = world.node(name);
+      world.log().forceElection(name);
+      assertTrue(world.runUntil(() -> node.shard().state() == ShardState.LEADING, 20_000));
+      world.runFor(500);
+      node.refreshReplicaProgress();
+      world.runFor(100);
+    }
+
+    assertTrue(world.node("n1").durable().handOver(null, 10_000, _ -> {}));
+
+    assertTrue(world.runUntil(() -> world.node(former).shard().state() == ShardState.LEADING, 200));
     assertEquals(List.of(), world.violations());
   }
 }

@@ -41,11 +41,17 @@ final class FailoverCommand implements Callable<Integer> {
       description = "how long to wait for the new primary (default: 60)")
   int waitSeconds = 60;
 
+  @Option(names = "--now", description = "do not let the replica of a busy shard warm up first")
+  boolean now;
+
   @Override
   public Integer call() {
     Duration timeout = remote.timeout(waitSeconds);
     try (ClusterAccess cluster = remote.open(directory, output)) {
-      Failover.Result result = Failover.run(cluster, shard, target, timeout);
+      Failover.Result result =
+          now
+              ? Failover.run(cluster, shard, target, timeout)
+              : Failover.runWarm(cluster, shard, target, timeout, output::progress);
       output.result(
           result,
           result.primary()

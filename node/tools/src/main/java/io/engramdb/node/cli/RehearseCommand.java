@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
  */
 @Command(name = "rehearse", hidden = true, mixinStandardHelpOptions = true)
 final class RehearseCommand implements Callable<Integer> {
-  private static final Duration LOAD = Duration.ofSeconds(7);
+  private static final Duration LOAD = Duration.ofSeconds(5);
   private static final int SNAPSHOTS = 4;
   private static final int KEYS = 50_000;
   private static final String SMALL_HASHES =
@@ -121,6 +121,7 @@ final class RehearseCommand implements Callable<Integer> {
     steps.run("connecting", RehearseCommand::greet);
     TrainingClock clock = new TrainingClock(LOAD);
     steps.run("running common commands", primary -> new RehearsalLoad(primary).run(clock));
+    FailoverTraining.run(steps);
     steps.run("taking snapshots", RehearseCommand::snapshots);
   }
 

@@ -1,6 +1,7 @@
 package io.engramdb.node.orchestration;
 
 import io.engramdb.node.admin.AdminClient;
+import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +38,17 @@ public interface ClusterAccess extends AutoCloseable {
 
   default void recordBackup(ObservedMember member, long takenMs) {
     call(member, client -> client.recordBackup(takenMs));
+  }
+
+  /** A member of an earlier release refuses the call; no failover waits for it then. */
+  default boolean warmUp(ObservedMember successor) {
+    AtomicBoolean pending = new AtomicBoolean();
+    try {
+      call(successor, client -> pending.set(client.warmUp()));
+    } catch (AdminException _) {
+      return false;
+    }
+    return pending.get();
   }
 
   default void failover(ObservedMember primary, String target, Duration timeout) {

@@ -8,6 +8,7 @@ import io.engramdb.snapshot.time.RunningClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A planned change of a shard's primary. */
@@ -31,6 +32,32 @@ public final class Failover {
       @Nullable String selector,
       @Nullable String target,
       Duration timeout) {
+    return transfer(connection, choose(connection, selector, target), timeout);
+  }
+
+  /** The same, but the successor may first warm up for at most as long as the timeout. */
+  public static Result runWarm(
+      ClusterAccess connection,
+      @Nullable String selector,
+      @Nullable String target,
+      Duration timeout,
+      Consumer<String> progress) {
+    Result result = choose(connection, selector, target);
+    ObservedMember successor =
+        connection.observeDataNodes().shard(result.shard()).member(result.primary()).orElse(null);
+    if (result.changed() && successor != null && connection.warmUp(successor)) {
+      progress.accept(result.primary() + " is warming up, for a minute at most; --now skips that");
+      long startNanos = RunningClock.nanoTime();
+      do {
+        Poll.pause(MIN_PAUSE);
+      } while (RunningClock.nanoTime() - startNanos < timeout.toNanos()
+          && connection.warmUp(successor));
+    }
+    return transfer(connection, result, timeout);
+  }
+
+  private static Result choose(
+      ClusterAccess connection, @Nullable String selector, @Nullable String target) {
     ObservedCluster cluster = connection.observeDataNodes();
     ObservedShard shard =
         selector != null
@@ -40,8 +67,7 @@ public final class Failover {
     String previous = shard.requirePrimary().name();
     // Chosen once, so that a retry cannot transfer leadership back.
     String next = target == null ? bestReplica(shard) : eligible(shard, target);
-    Result result = new Result(shard.id(), previous, next, !next.equals(previous));
-    return transfer(connection, result, timeout);
+    return new Result(shard.id(), previous, next, !next.equals(previous));
   }
 
   /**

@@ -43,6 +43,9 @@ public final class Reconciler {
   /** The step that was announced and has not succeeded yet. */
   private @Nullable Step current;
 
+  /** Whether that step waits for its successor, which ends by itself within a minute. */
+  private boolean warmingUp;
+
   private int failures;
   private boolean idle = true;
   private int done;
@@ -99,7 +102,7 @@ public final class Reconciler {
         members = new ProgressTracker(provisioner::cpuTime);
         stepNanos = nowNanos;
         advancedNanos = nowNanos;
-      } else if (limit.followsProgress() && members.hasAdvanced(observed)) {
+      } else if (warmingUp || (limit.followsProgress() && members.hasAdvanced(observed))) {
         advancedNanos = nowNanos;
       } else if (step == null
           && Duration.ofNanos(nowNanos - advancedNanos).compareTo(stepLimit) > 0) {
@@ -127,6 +130,7 @@ public final class Reconciler {
 
   private Round advance(Goal goal, List<ShardView> shards) {
     hold = null;
+    warmingUp = false;
     shards.forEach(this::checkStarts);
     List<Step> plan = withDueStarts(Planner.plan(goal, shards));
     if (idle) {
@@ -154,6 +158,10 @@ public final class Reconciler {
           done,
           done + (int) plan.stream().filter(each -> !(each instanceof Step.Wait)).count());
     }
+    if (step instanceof Step.TransferLeadership transfer && awaitsWarmUp(transfer, shards)) {
+      warmingUp = true;
+      return blocked(transfer.target() + " is warming up");
+    }
     if (step instanceof Step.RemoveShard remove) {
       ShardView drained = ShardView.named(shards, remove.shard());
       hold = drained.phase() == Phase.DELETING ? null : RegionHold.of(drained, shards);
@@ -161,6 +169,13 @@ public final class Reconciler {
     return hold == null
         ? execute(step, shards)
         : blocked(step.description() + ": " + hold.reason());
+  }
+
+  /** A repair does not wait. */
+  private boolean awaitsWarmUp(Step.TransferLeadership transfer, List<ShardView> shards) {
+    ShardView shard = ShardView.named(shards, transfer.shard());
+    return RepairPlan.problems(shard).isEmpty()
+        && shard.observed().member(transfer.target()).filter(access::warmUp).isPresent();
   }
 
   /** Returns what blocked the last round that completed no step. */

@@ -89,6 +89,10 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   Supplier<Duration> cpuTime = () -> Duration.ZERO;
 
   int failingTransfers;
+
+  /** How many requests to warm up are answered as pending. */
+  int pendingWarmUps;
+
   int awaitedReaders;
   int openTransactions;
   RegionStatus region = RegionStatus.getDefaultInstance();
@@ -337,6 +341,11 @@ final class ModelCluster implements Provisioner, ClusterAccess {
     }
     change.accept(node.group);
     afterChange.run();
+  }
+
+  @Override
+  public boolean warmUp(ObservedMember successor) {
+    return pendingWarmUps-- > 0;
   }
 
   @Override

@@ -192,6 +192,20 @@ class ReconcilerTest {
   }
 
   @Test
+  void anUpgradeWaitsForItsSuccessorBeyondTheLimitOfAStep() {
+    ModelCluster model = damaged(3, Condition.OLD_BUILD);
+    model.pendingWarmUps = 5;
+    Reconciler reconciler =
+        new Reconciler(model, model, _ -> {}, Integer.MAX_VALUE, () -> nanos += 1_000_000_000);
+
+    List<Step> steps =
+        reconciler.run(new Goal(true, true, null), WaitLimit.fixed(Duration.ofSeconds(10)));
+
+    assertEquals(4, steps.size());
+    assertEquals(-1, model.pendingWarmUps, "the transfer follows the first other answer");
+  }
+
+  @Test
   void aLostDiskIsReplacedWhetherOrNotItsMemberRuns() {
     assertSurvivesEveryCrash(
         () -> damaged(1, Condition.NO_LOG, Condition.STOPPED), "1 2 20", "1 2 20");
