@@ -332,10 +332,21 @@ class EngramZones(Server):
 
     def fail_over(self) -> None:
         """Makes a replica the primary, and returns when it has accepted a write."""
-        self._pids.reverse()
-        self._ports.reverse()
         with resp.Resp(self.port) as client:
-            client.ask("FAILOVER", "TO", "127.0.0.1", str(self._ports[0]))
+            client.ask("FAILOVER", "TO", "127.0.0.1", str(self._ports[1]))
+        self.await_successor()
+
+    def plan_failover(self) -> None:
+        """Runs `engram failover`. The roles are unknown until `await_successor`."""
+        with resp.Resp(self._ports[1]) as successor:
+            setting = successor.ask("CONFIG", "GET", "node-name")
+        assert isinstance(setting, list)
+        self._cli("failover", "--to", str(setting[1]))
+
+    def await_successor(self) -> None:
+        """The first replica becomes the primary, and the former primary the last replica."""
+        self._pids.append(self._pids.pop(0))
+        self._ports.append(self._ports.pop(0))
         self.port = self._ports[0]
         await_true(self._leads, "the failover", START_SECONDS)
 
@@ -347,9 +358,21 @@ class EngramZones(Server):
         """The client ports, the primary's first."""
         return list(self._ports)
 
+    def replica_endpoints(self) -> list[int]:
+        ports = []
+        for port in self._ports[1:]:
+            with resp.Resp(port) as replica:
+                setting = replica.ask("CONFIG", "GET", "endpoint-port")
+            assert isinstance(setting, list)
+            ports.append(int(setting[1]))
+        return ports
+
     def kill_primary(self) -> None:
         """The roles are unknown until `start_missing`."""
         os.kill(self._pids.pop(0), signal.SIGKILL)
+
+    def primary_pid(self) -> int:
+        return self._pids[0]
 
     def kill_replica(self) -> int:
         """Ends one at once; gives its port."""

@@ -22,6 +22,7 @@ from .large_values import large_values
 from .links import links
 from .moves import moves
 from .regions import regions
+from .outage import outage
 from .restart import restart
 from .sidecar import sidecar
 from .sockets import io_threads
@@ -59,6 +60,7 @@ ROWS = [
     Row("tls", "one node over TLS vs Valkey", tls, (*VALKEY, "openssl")),
     Row("quorum", "three zones vs floor, three Valkeys and one peer", quorum.three_zones, VALKEY),
     Row("failover", "a new primary vs the old one", quorum.failover),
+    once("outage", "a client's wait through an endpoint when the primary fails", outage),
     Row("distance", "three zones, 1 ms apart, vs the floor", quorum.distant_zones),
     Row("async", "three zones, async, vs one and three Valkeys", quorum.async_level, VALKEY),
     Row("compaction", "one node with snapshots vs peers with AOF rewrites", compaction, VALKEY),

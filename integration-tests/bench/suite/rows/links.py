@@ -5,7 +5,6 @@ from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass
 
-from .. import resp
 from ..context import Context
 from ..counters import Counters
 from ..lines import Line, Target, alone, compare
@@ -55,16 +54,6 @@ def _trial(cluster: EngramZones, ports: list[int], links: int) -> Trial:
     return Trial(healthy, recovery)
 
 
-def _replica_endpoints(cluster: EngramZones) -> list[int]:
-    ports = []
-    for port in cluster.ports()[1:]:
-        with resp.Resp(port) as replica:
-            setting = replica.ask("CONFIG", "GET", "endpoint-port")
-        assert isinstance(setting, list)
-        ports.append(int(setting[1]))
-    return ports
-
-
 def _measure(
     context: Context, cluster: EngramZones, path: str, ports: Callable[[], list[int]]
 ) -> list[Line]:
@@ -90,6 +79,6 @@ def _measure(
 def links(context: Context) -> list[Line]:
     flags = (*FLAGS, "--endpoint-port", str(free_ports(NODES)))
     cluster = context.run_server(lambda: EngramZones(context.disk() / "cluster", *flags))
-    lines = _measure(context, cluster, "nodes", lambda: _replica_endpoints(cluster))
+    lines = _measure(context, cluster, "nodes", cluster.replica_endpoints)
     sidecars = [engram_endpoint(context, cluster).port for _ in range(ENDPOINTS)]
     return lines + _measure(context, cluster, "engram endpoint", lambda: sidecars)

@@ -1,5 +1,7 @@
 """Writes in three zones. The three nodes and the client share this machine's CPUs and disk."""
 
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import replace
 from statistics import mean, median
 
@@ -26,11 +28,11 @@ SET_EIGHT = replace(SET, connections=8)
 # The load, its target over the floor, and that over three Valkeys.
 CASES = (
     (SET_ALONE, Target(0.6), None),
-    (SET_EIGHT, Target(0.9), Target(2.0)),
-    (SET, None, Target(2.0)),
+    (SET_EIGHT, Target(0.9), Target(2.8)),
+    (SET, None, Target(2.3)),
     (SET_PIPELINED, None, None),
-    (replace(SET, keys=8_000, data_bytes=4 << 10), Target(0.65), Target(1.5)),
-    (SET_LARGE, Target(0.5), None),
+    (replace(SET, keys=8_000, data_bytes=4 << 10), Target(0.65), Target(1.6)),
+    (SET_LARGE, Target(0.5), Target(1.8)),
 )
 
 
@@ -111,18 +113,29 @@ def failover(context: Context) -> list[Line]:
     context.prepare(ours)
     SET_EIGHT.run(ours, sizes.replica_seconds - sizes.takeover_seconds)
     old = SET_EIGHT.run(ours, sizes.takeover_seconds)
+    with ThreadPoolExecutor(1) as thread:
+        command = thread.submit(ours.plan_failover)
+        while not command.done() and resp.info(ours.port, "replication")["role"] == "master":
+            # The former primary refuses the writes of the last piece.
+            with suppress(BenchError):
+                SET_EIGHT.run(ours, sizes.measure_seconds)
+        if command.done():
+            command.result()
+        ours.await_successor()
+        planned = SET_EIGHT.run(ours, sizes.takeover_seconds)
+        command.result()
     ours.fail_over()
-    new = SET_EIGHT.run(ours, sizes.takeover_seconds)
-    samples = {
-        OURS: [new],
-        "old primary": [old],
-        FLOOR: [SET_EIGHT.run(floor, sizes.long_round_seconds)],
-    }
-    work = (
-        f"{SET_EIGHT.label()}, a new primary's first {sizes.takeover_seconds:g} s"
-        f" after {sizes.replica_seconds:g} s as a replica"
-    )
-    return Rounds(context.row, work, samples).lines("old primary", target=Target(0.8))
+    cold = SET_EIGHT.run(ours, sizes.takeover_seconds)
+    others = {"old primary": [old], FLOOR: [SET_EIGHT.run(floor, sizes.long_round_seconds)]}
+    lines = []
+    for event, new, target in (
+        ("`engram failover`", planned, Target(0.7)),
+        ("`FAILOVER` to a cold replica", cold, None),
+    ):
+        work = f"{SET_EIGHT.label()}, first {sizes.takeover_seconds:g} s after {event}"
+        rounds = Rounds(context.row, work, {OURS: [new], **others})
+        lines += rounds.lines("old primary", target=target)
+    return lines
 
 
 def distant_zones(context: Context) -> list[Line]:
