@@ -31,7 +31,14 @@ public final class LoneMember implements AutoCloseable {
   public static LoneMember start(
       Path output, String heap, Map<String, String> environment, String... arguments)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of(Settings.launcher().toString()));
+    return start(Settings.launcher(), output, heap, environment, arguments);
+  }
+
+  /** The same with another build's launcher. */
+  public static LoneMember start(
+      Path program, Path output, String heap, Map<String, String> environment, String... arguments)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of(program.toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder launcher =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());

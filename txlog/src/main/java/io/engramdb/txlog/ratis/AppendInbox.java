@@ -46,8 +46,10 @@ final class AppendInbox implements FrameListener {
   /** Interval at which a full backlog is checked. */
   private static final long BACKLOG_POLL_US = 1_000;
 
-  /** Too few bytes for entries that fill Ratis' disk queue; see {@link #finish}. */
-  private static final long MAX_DIRECT_BYTES = 64 << 10;
+  /** A quarter of Ratis' disk queue or less, by count and by size; see {@link #finish}. */
+  private static final int MAX_DIRECT_ENTRIES = 1024;
+
+  private static final long MAX_DIRECT_BYTES = 1 << 20;
 
   /** One append that Ratis has, with where its reply goes. */
   private record Unanswered(
@@ -67,6 +69,7 @@ final class AppendInbox implements FrameListener {
   private boolean pollingBacklog;
   private final ArrayDeque<Unanswered> unanswered = new ArrayDeque<>();
   private long unansweredBytes;
+  private int unansweredEntries;
   private final Set<WireConnection> stopped = new HashSet<>();
   private final Set<WireConnection> written = new HashSet<>();
 
@@ -114,6 +117,7 @@ final class AppendInbox implements FrameListener {
     }
     unanswered.add(new Unanswered(from, callId, request, body.length, outcome));
     unansweredBytes += body.length;
+    unansweredEntries += request.getEntriesCount();
     if (unanswered.size() >= MAX_UNANSWERED
         || unansweredBytes >= MAX_UNANSWERED_BYTES
         || backlog.get().isFull()) {
@@ -140,7 +144,7 @@ final class AppendInbox implements FrameListener {
    * borrows it and sends the acknowledgement itself.
    *
    * <p>The completion takes the log's lock, whose holder waits for the disk thread if the disk
-   * queue is full. With an idle loop and few unanswered bytes, that queue has room and nothing
+   * queue is full. With an idle loop and few unanswered entries, that queue has room and nothing
    * fills it.
    */
   void finish(Runnable completion) {
@@ -150,7 +154,7 @@ final class AppendInbox implements FrameListener {
   }
 
   private void finishDirectly(Runnable completion) {
-    if (unansweredBytes > MAX_DIRECT_BYTES) {
+    if (unansweredEntries > MAX_DIRECT_ENTRIES || unansweredBytes > MAX_DIRECT_BYTES) {
       loop.execute(completion);
       return;
     }
@@ -179,6 +183,7 @@ final class AppendInbox implements FrameListener {
       }
       unanswered.remove();
       unansweredBytes -= oldest.sizeBytes;
+      unansweredEntries -= oldest.request.getEntriesCount();
       written.add(oldest.from);
     }
     for (WireConnection to : written) {
