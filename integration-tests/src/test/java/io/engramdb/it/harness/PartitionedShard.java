@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Three data nodes of any releases, whose log connections can be cut while clients reach them. */
@@ -34,8 +35,7 @@ public final class PartitionedShard implements AutoCloseable {
       lines.add("cluster-enabled no");
       for (int other = 0; other < NODES; other++) {
         lines.add(
-            "shard-member n%d zone=z%d log=127.0.0.1:%d client=127.0.0.1:%d node-id=%040d"
-                .formatted(other, other, logPortFrom(node, other), port(other), other + 1));
+            String.format(Locale.ROOT, "shard-member n%d zone=z%d log=127.0.0.1:%d client=127.0.0.1:%d node-id=%040d", other, other, logPortFrom(node, other), port(other), other + 1));
       }
       Files.write(Files.createDirectories(home(node)).resolve("engram.conf"), lines);
       start(node, "yes");
@@ -58,7 +58,12 @@ public final class PartitionedShard implements AutoCloseable {
   private void start(int node, String create) throws IOException {
     Path home = home(node);
     String[] arguments = {
-      "node", home.resolve("engram.conf").toString(), "--dir", home.toString(), "--log-create", create
+      "node",
+      home.resolve("engram.conf").toString(),
+      "--dir",
+      home.toString(),
+      "--log-create",
+      create
     };
     members[node] =
         LoneMember.start(launchers.get(node), home.resolve("output"), "256m", Map.of(), arguments);

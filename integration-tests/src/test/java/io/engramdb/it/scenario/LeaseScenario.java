@@ -38,7 +38,8 @@ class LeaseScenario {
     Path current = Settings.launcher();
     List<Path> launchers = List.of(current, current, Builds.withTransactions(releases));
     try (PartitionedShard shard = new PartitionedShard(temp, launchers)) {
-      shard.create("lease-duration-ms 3000", "election-timeout-max-ms 1500", "watchdog-timeout-ms 9000");
+      shard.create(
+          "lease-duration-ms 3000", "election-timeout-max-ms 1500", "watchdog-timeout-ms 9000");
       for (int primary = 0; primary < PartitionedShard.NODES; primary++) {
         promote(shard, primary);
         cutOff(shard, primary, /* restarted= */ primary == 0 ? 1 : 0);
@@ -76,7 +77,8 @@ class LeaseScenario {
       for (int i = 0; i < 3; i++) {
         result = client.receive();
       }
-      return !result.isError() && result.items().getLast().items().getFirst().text().equals("master")
+      return !result.isError()
+              && result.items().getLast().items().getFirst().text().equals("master")
           ? result.items().getFirst().text()
           : "";
     } catch (IOException closed) {

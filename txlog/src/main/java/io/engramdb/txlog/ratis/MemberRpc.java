@@ -119,7 +119,8 @@ final class MemberRpc implements RaftServerRpc {
             server,
             guard,
             commits.pace(),
-            lastAppend, silence,
+            lastAppend,
+            silence,
             () -> Objects.requireNonNull(backlog));
     this.listener =
         new WireListener(

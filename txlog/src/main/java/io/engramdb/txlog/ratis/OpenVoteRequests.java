@@ -1,7 +1,7 @@
 package io.engramdb.txlog.ratis;
 
 import java.io.IOException;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
@@ -12,18 +12,20 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class OpenVoteRequests {
-  private final Set<CompletableFuture<byte[]>> answers = ConcurrentHashMap.newKeySet();
+  private final Map<Object, CompletableFuture<byte[]>> answers = new ConcurrentHashMap<>();
 
   /** The caller must complete or cancel the answer. */
   CompletableFuture<byte[]> track(CompletableFuture<byte[]> answer) {
-    answers.add(answer);
-    var _ = answer.whenComplete((_, _) -> answers.remove(answer));
+    Object request = new Object();
+    answers.put(request, answer);
+    var _ = answer.whenComplete((_, _) -> answers.remove(request));
     return answer;
   }
 
   /** Another member stands in a later term, so this member's election is lost. */
   void abandon() {
-    answers.forEach(
-        answer -> answer.completeExceptionally(new IOException("a later election has begun")));
+    for (CompletableFuture<byte[]> answer : answers.values()) {
+      answer.completeExceptionally(new IOException("a later election has begun"));
+    }
   }
 }

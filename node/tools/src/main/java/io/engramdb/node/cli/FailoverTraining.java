@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class FailoverTraining {
   private static final int FAILOVERS = 4;
-  private static final Duration LOAD = Duration.ofMillis(1000);
+  private static final Duration LOAD = Duration.ofSeconds(1);
   private static final int CONNECTIONS = 8;
   private static final List<String> REQUESTS =
       List.of("SET key:%k %v", "GET key:%k", "INCR counter:%k");
