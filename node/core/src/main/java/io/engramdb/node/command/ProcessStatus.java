@@ -3,8 +3,8 @@ package io.engramdb.node.command;
 import io.engramdb.node.base.MemoryBudget;
 
 /**
- * Port: facts about this process, for INFO. Implemented by the wiring. Any thread; costs may be a
- * few system calls, so only commands that people and exporters send ask here.
+ * Port: facts about this process, for INFO. Implemented by the wiring. Any thread. What the system
+ * reports may be a moment old.
  */
 public interface ProcessStatus {
 

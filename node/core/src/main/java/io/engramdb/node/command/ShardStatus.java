@@ -97,8 +97,7 @@ public interface ShardStatus {
 
   BlockingStatus blocking();
 
-  /** All client connections. */
-  List<ConnectedClient> clients();
+  ClientTotals clientTotals();
 
   /** Replies that wait for a commit. */
   int parkedReplies();

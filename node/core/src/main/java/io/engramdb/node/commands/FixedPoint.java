@@ -55,6 +55,13 @@ final class FixedPoint {
     return text;
   }
 
+  /** As {@link #of}, also for values that are not finite. */
+  static String text(double value, int places) {
+    return Double.isFinite(value)
+        ? new String(of(value, places), StandardCharsets.US_ASCII)
+        : Double.toString(value);
+  }
+
   /** As {@link #of}, without trailing zeros and without a trailing point. */
   static byte[] trimmed(double value, int places) {
     byte[] text = of(value, places);

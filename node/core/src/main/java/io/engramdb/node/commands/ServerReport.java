@@ -8,8 +8,8 @@ import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
 import io.engramdb.node.command.BlockingStatus;
 import io.engramdb.node.command.CatalogPort;
+import io.engramdb.node.command.ClientTotals;
 import io.engramdb.node.command.CommandSpec;
-import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.ModuleInfo;
@@ -36,7 +36,6 @@ import io.engramdb.node.metrics.Safepoints;
 import io.engramdb.node.metrics.SharedLatencyHistogram;
 import io.engramdb.node.script.ScriptHost;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +79,7 @@ final class ServerReport {
   /** Inside a transaction or script, the endpoint cannot add the keys of the other shards. */
   private final boolean seesOneShard;
 
-  private final StringBuilder text = new StringBuilder(4096);
+  private final StringBuilder text = new StringBuilder(8192);
 
   ServerReport(ShardServices services, ExecutionContext context) {
     this.services = services;
@@ -162,8 +161,12 @@ final class ServerReport {
     text.append(name).append(':').append(value).append("\r\n");
   }
 
+  private void line(String name, long value) {
+    text.append(name).append(':').append(value).append("\r\n");
+  }
+
   private void decimal(String name, double value, int digits) {
-    line(name, String.format(Locale.ROOT, "%." + digits + "f", value));
+    line(name, FixedPoint.text(value, digits));
   }
 
   /** A size in bytes and once more in a readable form. */
@@ -182,7 +185,7 @@ final class ServerReport {
       value /= 1024;
       unit++;
     }
-    return String.format(Locale.ROOT, "%.2f%c", value, "KMGTP".charAt(unit));
+    return FixedPoint.text(value, 2) + "KMGTP".charAt(unit);
   }
 
   private void server() {
@@ -233,22 +236,11 @@ final class ServerReport {
     line("blocked_clients", status.waitingClients());
     line("tracking_clients", services.metrics().node().trackingClients);
     line("pubsub_clients", services.metrics().node().pubsubClients);
-    line(
-        "watching_clients",
-        status.clients().stream()
-            .filter(each -> !each.state().transaction.watched().isEmpty())
-            .count());
+    line("watching_clients", status.clientTotals().watching());
     BlockingStatus blocking = status.blocking();
     line("clients_in_timeout_table", blocking.clientsWithTimeout());
     line("total_blocking_keys", blocking.keys());
     line("total_blocking_keys_on_nokey", blocking.keysOnNoKey());
-  }
-
-  private long clientBytes(boolean replicas) {
-    return status.clients().stream()
-        .filter(client -> client.state().isReplica() == replicas)
-        .mapToLong(ConnectedClient::memoryBytes)
-        .sum();
   }
 
   private void memory() {
@@ -277,8 +269,9 @@ final class ServerReport {
     line("mem_allocator", "jvm");
     // The data are weighed alone, so there is nothing to take off.
     line("mem_not_counted_for_evict", 0);
-    line("mem_clients_slaves", clientBytes(true));
-    line("mem_clients_normal", clientBytes(false));
+    ClientTotals clients = status.clientTotals();
+    line("mem_clients_slaves", clients.replicaBytes());
+    line("mem_clients_normal", clients.normalBytes());
     line("mem_aof_buffer", status.bytesInFlight());
     line("active_defrag_running", 0);
     // The collector frees memory, without a queue.
@@ -313,7 +306,7 @@ final class ServerReport {
   }
 
   private static String percent(long part, long whole) {
-    return String.format(Locale.ROOT, "%.2f%%", whole == 0 ? 0 : part * 100.0 / whole);
+    return FixedPoint.text(whole == 0 ? 0 : part * 100.0 / whole, 2) + '%';
   }
 
   private void snapshotStore() {
@@ -495,9 +488,8 @@ final class ServerReport {
       int number, String host, int port, boolean online, long offset, long lastContactMs) {
     line(
         "slave" + number,
-        "ip=%s,port=%d,state=%s,offset=%d,lag=%d"
-            .formatted(
-                host, port, online ? "online" : "send_bulk", offset, secondsSince(lastContactMs)));
+        ("ip=" + host + ",port=" + port + ",state=" + (online ? "online" : "send_bulk"))
+            + (",offset=" + offset + ",lag=" + secondsSince(lastContactMs)));
   }
 
   private void primaryLink() {
@@ -576,16 +568,13 @@ final class ServerReport {
         continue;
       }
       long usec = commands.elapsedNs(spec) / 1000;
+      double usecPerCall = calls == 0 ? 0 : commands.elapsedNs(spec) / 1000.0 / calls;
       line(
           "cmdstat_" + spec.fullName(),
-          String.format(
-              Locale.ROOT,
-              "calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
-              calls,
-              usec,
-              calls == 0 ? 0 : commands.elapsedNs(spec) / 1000.0 / calls,
-              commands.rejectedCalls(spec),
-              commands.failedCalls(spec)));
+          ("calls=" + calls + ",usec=" + usec)
+              + (",usec_per_call=" + FixedPoint.text(usecPerCall, 2))
+              + (",rejected_calls=" + commands.rejectedCalls(spec))
+              + (",failed_calls=" + commands.failedCalls(spec)));
     }
   }
 
@@ -607,7 +596,7 @@ final class ServerReport {
       for (String percentile : percentiles) {
         double usec = latency.percentileNs(Double.parseDouble(percentile)) / 1000.0;
         values.append(values.isEmpty() ? "" : ",");
-        values.append(String.format(Locale.ROOT, "p%s=%.3f", percentile, usec));
+        values.append('p').append(percentile).append('=').append(FixedPoint.text(usec, 3));
       }
       line("latency_percentiles_usec_" + spec.fullName(), values);
     }
@@ -624,12 +613,9 @@ final class ServerReport {
       if (counts.keys() > 0) {
         line(
             "db" + i,
-            "keys=%d,expires=%d,avg_ttl=%d%s"
-                .formatted(
-                    counts.keys(),
-                    counts.expiring(),
-                    counts.averageTtlMs(),
-                    hashes == 0 ? "" : ",subexpiry=" + hashes));
+            ("keys=" + counts.keys() + ",expires=" + counts.expiring())
+                + (",avg_ttl=" + counts.averageTtlMs())
+                + (hashes == 0 ? "" : ",subexpiry=" + hashes));
       }
     }
   }
@@ -685,14 +671,10 @@ final class ServerReport {
 
   private String peer(PeerPosition peer) {
     ShardMember member = peer.member();
-    return "name=%s,zone=%s,role=%s,state=%s,match_index=%d,lag=%d"
-        .formatted(
-            member.name(),
-            member.zone(),
-            member.role().word(),
-            peer.online() ? "online" : "offline",
-            peer.matchIndex(),
-            Math.max(0, status.lastIndex() - peer.matchIndex()));
+    return ("name=" + member.name() + ",zone=" + member.zone() + ",role=" + member.role().word())
+        + (",state=" + (peer.online() ? "online" : "offline"))
+        + (",match_index=" + peer.matchIndex())
+        + (",lag=" + Math.max(0, status.lastIndex() - peer.matchIndex()));
   }
 
   private static String buckets(LatencyHistogram latency) {

@@ -2,7 +2,6 @@ package io.engramdb.node.commands;
 
 import io.engramdb.node.metrics.LatencyHistogram;
 import io.engramdb.node.metrics.MetricSource;
-import java.util.Locale;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -26,7 +25,8 @@ record SourceInfo(MetricSource source, String prefix, BiConsumer<String, Object>
 
   @Override
   public void gauge(String name, String help, double value) {
-    line(name, String.format(Locale.ROOT, value == Math.rint(value) ? "%.0f" : "%.4f", value));
+    long whole = (long) value;
+    line(name, value == (double) whole ? Long.toString(whole) : FixedPoint.text(value, 4));
   }
 
   @Override
@@ -43,12 +43,13 @@ record SourceInfo(MetricSource source, String prefix, BiConsumer<String, Object>
   public void durations(String name, String help, LatencyHistogram histogram) {
     line(
         name + "_usec",
-        String.format(
-            Locale.ROOT,
-            "p50=%.3f,p99=%.3f,p99.9=%.3f",
-            histogram.percentileNs(50) / 1e3,
-            histogram.percentileNs(99) / 1e3,
-            histogram.percentileNs(99.9) / 1e3));
+        ("p50=" + usec(histogram, 50))
+            + (",p99=" + usec(histogram, 99))
+            + (",p99.9=" + usec(histogram, 99.9)));
+  }
+
+  private static String usec(LatencyHistogram histogram, double percent) {
+    return FixedPoint.text((double) histogram.percentileNs(percent) / 1e3, 3);
   }
 
   @Override

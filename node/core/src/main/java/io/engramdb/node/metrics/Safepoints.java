@@ -1,6 +1,8 @@
 package io.engramdb.node.metrics;
 
+import io.engramdb.node.base.RecentValue;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
@@ -26,11 +28,17 @@ public final class Safepoints {
   public record Figures(long count, long totalMs, long reachMs) {}
 
   private static final Figures UNKNOWN = new Figures(0, 0, 0);
+  private static final RecentValue<Figures> RECENT =
+      new RecentValue<>(Duration.ofMillis(10), Safepoints::askJvm);
 
   private Safepoints() {}
 
-  /** The present figures, all 0 if the JVM does not tell them; takes about 30 µs. */
+  /** The figures of at most 10 ms ago, all 0 if the JVM does not tell them. */
   public static Figures read() {
+    return RECENT.get();
+  }
+
+  private static Figures askJvm() {
     try {
       MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
       ObjectName runtime = new ObjectName("sun.management:type=HotspotRuntime");

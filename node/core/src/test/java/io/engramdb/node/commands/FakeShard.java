@@ -1,7 +1,7 @@
 package io.engramdb.node.commands;
 
 import io.engramdb.node.command.BlockingStatus;
-import io.engramdb.node.command.ConnectedClient;
+import io.engramdb.node.command.ClientTotals;
 import io.engramdb.node.command.MembershipPort;
 import io.engramdb.node.command.PeerPosition;
 import io.engramdb.node.command.ShardControl;
@@ -170,8 +170,8 @@ final class FakeShard implements ShardStatus, ShardControl, MembershipPort {
   }
 
   @Override
-  public List<ConnectedClient> clients() {
-    return List.of();
+  public ClientTotals clientTotals() {
+    return new ClientTotals(0, 0, 0);
   }
 
   @Override

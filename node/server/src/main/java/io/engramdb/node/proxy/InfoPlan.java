@@ -1,118 +1,124 @@
 package io.engramdb.node.proxy;
 
+import static java.util.Objects.requireNonNull;
+
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
- * Answers INFO with the text of one primary and the keyspace of all. Clients send INFO when they
- * connect, so an unavailable shard fails it only if the keyspace is requested by name. Otherwise
- * the reply lacks that section.
+ * Answers INFO with the text of one primary and the {@link InfoTotals} of all. Clients send INFO
+ * when they connect, so an unavailable shard fails it only if the keyspace is requested by name.
+ * Otherwise the reply lacks that section.
  */
 final class InfoPlan implements Plan {
-  private static final String HEADING = "# Keyspace\r\n";
-  private static final Pattern COUNTS =
-      Pattern.compile(
-          "(?m)^db(\\d+):keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)(?:,subexpiry=(\\d+))?\r\n");
-
-  private static final Pattern BLOCKED = Pattern.compile("(?m)(?<=^blocked_clients:)\\d+");
-
   private boolean coversAllSlots;
+  private boolean hasTotals;
+  private boolean single;
+
+  /** The parts of the last split. The first asks for the text, and others only for the totals. */
+  private int shards;
 
   static boolean namesKeyspace(Args args) {
-    return IntStream.range(1, args.count())
-        .anyMatch(i -> args.is(i, "KEYSPACE") || args.is(i, "KEYSIZES"));
+    return names(args, "KEYSPACE") || names(args, "KEYSIZES");
+  }
+
+  private static boolean names(Args args, String section) {
+    for (int i = 1; i < args.count(); i++) {
+      if (args.is(i, section)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns an INFO with only those sections of the request that have totals. */
+  private static Args forTotals(Args args) {
+    boolean all =
+        args.count() == 1
+            || names(args, "DEFAULT")
+            || names(args, "ALL")
+            || names(args, "EVERYTHING");
+    List<byte[]> words = new ArrayList<>();
+    words.add(args.copy(0));
+    for (String section : InfoTotals.SECTIONS) {
+      if (all || names(args, section)) {
+        words.add(Words.of(section));
+      }
+    }
+    return Words.args(words);
   }
 
   @Override
   public List<Request> split(Operation operation, Routes routes) {
     boolean exact = namesKeyspace(operation.args);
     coversAllSlots = routes.complete;
-    if (routes.nearest == null || (exact && !routes.complete)) {
+    single = false;
+    if (routes.anchor == null || (exact && !routes.complete)) {
+      shards = 1;
       return List.of(new Request(operation, Request.NOWHERE));
     }
+    Args totals = forTotals(operation.args);
+    hasTotals = totals.count() > 1;
     List<Request> parts = new ArrayList<>();
+    parts.add(part(operation, routes.anchor, routes, exact));
     for (Route route : routes.serving) {
-      Request part = Request.toShard(operation, route, exact);
-      part.optional = !exact && !route.equals(routes.nearest);
-      parts.add(part);
+      if (hasTotals && !route.equals(routes.anchor)) {
+        Request part = part(operation, route, routes, exact);
+        part.rewritten = totals;
+        parts.add(part);
+      }
     }
+    shards = parts.size();
+    single = shards == 1 && !parts.getFirst().optional && (coversAllSlots || !hasTotals);
     return parts;
+  }
+
+  private static Request part(Operation operation, Route route, Routes routes, boolean exact) {
+    Request part = Request.toShard(operation, route, exact);
+    part.optional = !exact && !route.equals(routes.nearest);
+    return part;
+  }
+
+  /** The nearest shard gives the text if the first one does not. */
+  @Override
+  public List<Request> followUp(Operation operation, Routes routes) {
+    Request first = operation.parts.getFirst();
+    return first.optional && first.failed && operation.parts.size() == shards
+        ? List.of(Request.toShard(operation, requireNonNull(routes.nearest), false))
+        : List.of();
+  }
+
+  @Override
+  public boolean passesThrough() {
+    return single;
   }
 
   @Override
   public List<byte[]> merge(List<Request> parts) {
-    List<byte[]> replies =
-        Replies.of(parts.stream().filter(part -> !(part.optional && part.failed)).toList());
-    if (replies.stream().anyMatch(EncodedReply::isError)) {
-      return Replies.prefer(replies, EncodedReply::isError);
+    List<byte[]> error = Replies.firstError(parts.stream().filter(part -> !part.optional).toList());
+    if (!error.isEmpty()) {
+      return error;
     }
-    byte[] first = replies.getFirst();
-    String body = Replies.text(first).substring(EncodedReply.lineEnd(first, 0));
-    String withoutKeys = COUNTS.matcher(body).replaceAll("");
-    String rest = BLOCKED.matcher(withoutKeys).replaceFirst(_ -> blockedClients(replies));
-    String merged =
-        coversAllSlots && replies.size() == parts.size()
-            ? KeySizesTotal.replace(
-                rest.replace(HEADING, HEADING + total(replies)),
-                replies.stream().map(Replies::text).toList())
-            : KeySizesTotal.remove(rest.replace("\r\n" + HEADING, ""));
-    return List.of(EncodedReply.header((char) first[0], merged.length() - 2L), Words.of(merged));
-  }
-
-  /** A client of the endpoint blocks on whichever primary has its first key. */
-  private static String blockedClients(List<byte[]> replies) {
-    return Long.toString(
-        replies.stream()
-            .flatMap(reply -> BLOCKED.matcher(Replies.text(reply)).results())
-            .mapToLong(found -> Long.parseLong(found.group()))
-            .sum());
-  }
-
-  private static String total(List<byte[]> replies) {
-    Map<Integer, Counts> databases = new TreeMap<>();
-    for (byte[] reply : replies) {
-      Matcher line = COUNTS.matcher(Replies.text(reply));
-      while (line.find()) {
-        databases.computeIfAbsent(Integer.parseInt(line.group(1)), _ -> new Counts()).add(line);
+    Request source = parts.size() > shards ? parts.getLast() : parts.getFirst();
+    byte[] reply = requireNonNull(source.reply).bytes();
+    if (!hasTotals) {
+      return List.of(reply);
+    }
+    InfoTotals totals = new InfoTotals();
+    boolean complete = coversAllSlots;
+    for (Request part : parts.subList(0, shards)) {
+      complete &= !part.failed;
+      if (!part.failed) {
+        totals.add(body(requireNonNull(part.reply).bytes()));
       }
     }
-    StringBuilder lines = new StringBuilder();
-    databases.forEach((database, counts) -> lines.append(counts.line(database)));
-    return lines.toString();
+    String merged = totals.applyTo(body(reply), complete);
+    return List.of(EncodedReply.header((char) reply[0], merged.length() - 2L), Words.of(merged));
   }
 
-  /** The sum of the shards' lines about one database. */
-  private static final class Counts {
-    private long keys;
-    private long expiring;
-    private long hashes;
-    private double ttlSum;
-
-    void add(Matcher line) {
-      keys += Long.parseLong(line.group(2));
-      expiring += Long.parseLong(line.group(3));
-      ttlSum += Double.parseDouble(line.group(3)) * Double.parseDouble(line.group(4));
-      hashes += line.group(5) == null ? 0 : Long.parseLong(line.group(5));
-    }
-
-    String line(int database) {
-      long averageTtl = (long) (ttlSum / (double) Math.max(1, expiring));
-      return String.format(
-          Locale.ROOT,
-          "db%d:keys=%d,expires=%d,avg_ttl=%d%s\r\n",
-          database,
-          keys,
-          expiring,
-          averageTtl,
-          hashes == 0 ? "" : ",subexpiry=" + hashes);
-    }
+  private static String body(byte[] reply) {
+    return Replies.text(reply).substring(EncodedReply.lineEnd(reply, 0));
   }
 }

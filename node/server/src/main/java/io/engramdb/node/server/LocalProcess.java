@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import io.engramdb.node.base.BuildInfo;
 import io.engramdb.node.base.Installation;
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.base.RecentValue;
 import io.engramdb.node.command.ProcessStatus;
 import io.engramdb.node.config.Configuration;
 import io.netty.util.internal.PlatformDependent;
@@ -12,9 +13,15 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
+import java.util.List;
 
-/** Facts about this process, from the JVM and, on Linux, from {@code /proc}. Any thread. */
+/**
+ * Facts about this process, from the JVM and, on Linux, from {@code /proc}. Many clients send INFO
+ * when they connect, so no file is read for each request. Any thread.
+ */
 final class LocalProcess implements ProcessStatus {
 
   private static final int RUN_ID_BYTES = 20;
@@ -26,6 +33,25 @@ final class LocalProcess implements ProcessStatus {
   private static final int USER_TICKS_AT = 11;
 
   private static final int SYSTEM_TICKS_AT = 12;
+
+  private record CpuTime(long userUsec, long systemUsec) {}
+
+  /** Found on first use, because the JVM's management would delay the start. */
+  private static final class BufferPools {
+    static final List<BufferPoolMXBean> ALL =
+        ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
+  }
+
+  private final RecentValue<Long> resident =
+      new RecentValue<>(Duration.ofMillis(100), LocalProcess::readResidentBytes);
+  private final RecentValue<Long> systemMemory =
+      new RecentValue<>(Duration.ofMinutes(1), LocalProcess::readSystemMemoryBytes);
+  private final RecentValue<CpuTime> cpuTime =
+      new RecentValue<>(Duration.of(USEC_PER_TICK, ChronoUnit.MICROS), LocalProcess::readCpuTime);
+  private final String executable =
+      Installation.launcher()
+          .orElseGet(() -> Path.of(System.getProperty("java.home"), "bin", "java"))
+          .toString();
 
   private final Configuration configuration;
   private final MemoryBudget budget;
@@ -69,9 +95,7 @@ final class LocalProcess implements ProcessStatus {
 
   @Override
   public String executable() {
-    return Installation.launcher()
-        .orElseGet(() -> Path.of(System.getProperty("java.home"), "bin", "java"))
-        .toString();
+    return executable;
   }
 
   @Override
@@ -102,7 +126,7 @@ final class LocalProcess implements ProcessStatus {
   @Override
   public long directBytes() {
     long bytes = Math.max(0, PlatformDependent.usedDirectMemory());
-    for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
+    for (BufferPoolMXBean pool : BufferPools.ALL) {
       if (pool.getName().equals("direct")) {
         bytes += pool.getMemoryUsed();
       }
@@ -112,6 +136,25 @@ final class LocalProcess implements ProcessStatus {
 
   @Override
   public long residentBytes() {
+    return resident.get();
+  }
+
+  @Override
+  public long systemMemoryBytes() {
+    return systemMemory.get();
+  }
+
+  @Override
+  public long cpuUserUsec() {
+    return cpuTime.get().userUsec();
+  }
+
+  @Override
+  public long cpuSystemUsec() {
+    return cpuTime.get().systemUsec();
+  }
+
+  private static long readResidentBytes() {
     try {
       String[] pages = Files.readString(Path.of("/proc/self/statm")).split(" ");
       return Long.parseLong(pages[1]) * PAGE_BYTES;
@@ -120,32 +163,23 @@ final class LocalProcess implements ProcessStatus {
     }
   }
 
-  @Override
-  public long systemMemoryBytes() {
+  private static long readSystemMemoryBytes() {
     return ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system
         ? system.getTotalMemorySize()
         : 0;
   }
 
-  @Override
-  public long cpuUserUsec() {
-    return cpuTicks(USER_TICKS_AT) * USEC_PER_TICK;
-  }
-
-  @Override
-  public long cpuSystemUsec() {
-    return cpuTicks(SYSTEM_TICKS_AT) * USEC_PER_TICK;
-  }
-
-  private static long cpuTicks(int place) {
+  private static CpuTime readCpuTime() {
     try {
       String stat = Files.readString(Path.of("/proc/self/stat"));
       // The name stands in brackets and may hold blanks.
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-      return Long.parseLong(fields[place]);
+      return new CpuTime(
+          Long.parseLong(fields[USER_TICKS_AT]) * USEC_PER_TICK,
+          Long.parseLong(fields[SYSTEM_TICKS_AT]) * USEC_PER_TICK);
     } catch (IOException | NumberFormatException unknown) {
-      return 0;
+      return new CpuTime(0, 0);
     }
   }
 }

@@ -10,6 +10,7 @@ import io.engramdb.node.cluster.ShardDescriptor;
 import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.command.AttachedReplica;
 import io.engramdb.node.command.BlockingStatus;
+import io.engramdb.node.command.ClientTotals;
 import io.engramdb.node.command.ConnectedClient;
 import io.engramdb.node.command.LoadStatus;
 import io.engramdb.node.command.PeerPosition;
@@ -50,6 +51,7 @@ public final class ShardPicture implements ShardStatus {
 
   private final DurableShard durable;
   private final SessionRegistry sessions;
+  private final ClientCensus census;
   private final LogSampler sampler;
   private final SilentMembers silent;
   private final EndpointExchange exchange;
@@ -99,6 +101,7 @@ public final class ShardPicture implements ShardStatus {
       ClusterNews news) {
     this.durable = durable;
     this.sessions = sessions;
+    census = new ClientCensus(sessions, durable::shard);
     this.sampler = sampler;
     this.silent = silent;
     this.exchange = exchange;
@@ -297,21 +300,17 @@ public final class ShardPicture implements ShardStatus {
 
   @Override
   public BlockingStatus blocking() {
-    var blocked = shard().blocked();
-    return new BlockingStatus(
-        blocked.keyCount(),
-        blocked.keyCountOnNoKey(),
-        blocked.countWithTimeout() + shard().deferrals().countWithTimeout());
+    return census.blocking();
   }
 
   @Override
-  public List<ConnectedClient> clients() {
-    return sessions.clients();
+  public ClientTotals clientTotals() {
+    return census.totals();
   }
 
   @Override
   public int parkedReplies() {
-    return sessions.parkedCount();
+    return census.parked();
   }
 
   @Override
@@ -352,7 +351,11 @@ public final class ShardPicture implements ShardStatus {
   @Override
   public List<AttachedReplica> attachedReplicas() {
     List<AttachedReplica> attached = new ArrayList<>();
-    for (ConnectedClient client : sessions.clients()) {
+    for (long id : census.replicaIds()) {
+      ConnectedClient client = sessions.find(id);
+      if (client == null) {
+        continue;
+      }
       ReplicaState replica = client.state().replica;
       // An importing shard is no replica that clients could use.
       if (replica != null && replica.attached && !replica.takesSlots) {
