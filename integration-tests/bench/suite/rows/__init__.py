@@ -9,6 +9,7 @@ from . import absence, complexity, growth, latency, lifecycle, memory, quorum, s
 from .changes import one_node as followed_node
 from .changes import three_zones as followed_zones
 from .compaction import compaction
+from .connecting import connecting
 from .density import density
 from .documents import documents
 from .encryption import one_node as encrypted_node
@@ -81,6 +82,7 @@ ROWS = [
     Row("transactions", "across shards vs on one; atomic MGET and MSET vs split", transactions),
     Row("largevalues", "a small write across shards to 40 MB vs to 40 KB", large_values),
     Row("mget", "an atomic MGET of 100 keys beside writers vs split", wide_reads),
+    Row("connecting", "the first requests of a new connection vs Redis", connecting),
     Row("tail", "p99.9 of GET at half load vs Redis without persistence", latency.tail),
     once("pauses", "longest pause of the JVM in a mixed run", latency.pauses),
     once("memory", "memory per element vs Redis", memory.memory),

@@ -69,6 +69,16 @@ final class Backends {
     return backend;
   }
 
+  /** Whether the client has a link to the shard. */
+  boolean reaches(Route route) {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).route.shard().equals(route.shard())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the backend of the endpoint's own shard, if the client has one. */
   @Nullable Backend local() {
     for (int i = 0; i < all.size(); i++) {

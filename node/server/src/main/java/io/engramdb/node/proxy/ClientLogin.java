@@ -28,6 +28,15 @@ final class ClientLogin {
     this.state = state;
   }
 
+  /** Returns the same user and password under another id, for which the ticket does not hold. */
+  ClientLogin forOtherClient(ClientState other) {
+    ClientLogin copy = new ClientLogin(host, other);
+    copy.credentials =
+        new Credentials(
+            copy.credentials.secret(), credentials.user(), Bytes.EMPTY, credentials.password());
+    return copy;
+  }
+
   /** Drops what belongs to the previous user, after the client's settings have changed. */
   void followState() {
     String user = state.authenticated ? requireNonNull(state.user) : "";

@@ -170,6 +170,10 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     if (spec != null && hasPlainState() && dispatcher.readLocally(spec, args)) {
       return true;
     }
+    if (endpoint.sharedLinks.serves(spec) && !planner.inTransaction() && awaitsEarlierRequest()) {
+      held = true;
+      return false;
+    }
     long bytes = Operation.bytesOf(args);
     Operation operation = new Operation(spec, endpoint.policyOf(spec, args), args);
     Verdict span = spanWait.ask(operation);
@@ -193,6 +197,18 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
       held = true;
     }
     return !held;
+  }
+
+  /** Makes an unanswered request the barrier, because a shared link would overtake it. */
+  private boolean awaitsEarlierRequest() {
+    dispatcher.trackLocalReads();
+    for (Operation next = order.head(); next != null; next = next.next) {
+      if (!next.isComplete() && !next.push) {
+        barrier = next;
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean stopsAtGate(ClientGate closedGate, Args args) {
@@ -238,10 +254,26 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
         "a change of the connection is no barrier");
     barrier = operation.barrier ? operation : null;
     order.add(operation);
+    if (endpoint.sharedLinks.prefetch(
+            operation, mirror, dispatcher.backends, connection, () -> startPrefetched(operation))) {
+      return;
+    }
     dispatcher.start(operation);
     if (peerClosed) {
       abandonWait();
     }
+  }
+
+  private void startPrefetched(Operation operation) {
+    if (closed) {
+      return;
+    }
+    try {
+      dispatcher.start(operation);
+    } catch (RuntimeException e) {
+      failed(e);
+    }
+    advance();
   }
 
   private Verdict admit(Operation operation, long argumentBytes) {

@@ -75,6 +75,9 @@ interface EndpointHost {
 
   Link connect(Route.Node node, Link.Listener listener, Connection client);
 
+  /** The first request of a link to another process. */
+  Args handshake(Route.Node node, ClientMirror client);
+
   /** Sends the handshake of a new link. */
   void attach(Backend backend, ClientMirror client);
 

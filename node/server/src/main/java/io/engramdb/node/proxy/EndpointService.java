@@ -49,6 +49,7 @@ public final class EndpointService implements SessionFactory {
   final ScriptReach scriptReach;
   final EndpointMemory memory;
   final SpanSupport spans;
+  final SharedLinks sharedLinks = new SharedLinks(this);
 
   final EndpointHost host;
 
@@ -115,12 +116,16 @@ public final class EndpointService implements SessionFactory {
     if (routes.all.isEmpty()) {
       refreshRoutes();
     }
-    ClientState state = new ClientState(nextId++, address, localAddress, 0);
+    ClientState state = new ClientState(newClientId(), address, localAddress, 0);
     state.authenticated = host.isOpen();
     EndpointClient client = new EndpointClient(this, connection, state);
     clients.add(client);
     client.advanceSoon();
     return client;
+  }
+
+  long newClientId() {
+    return nextId++;
   }
 
   @Override
@@ -151,6 +156,7 @@ public final class EndpointService implements SessionFactory {
   private void pollClients(boolean sweeps) {
     if (sweeps) {
       nextSweepMs = nowMs + SWEEP_MS;
+      sharedLinks.tick();
     }
     List<EndpointClient> due = List.copyOf(sweeps ? clients : retrying);
     retrying.clear();

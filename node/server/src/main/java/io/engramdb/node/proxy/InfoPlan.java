@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers INFO with the text of one primary and the {@link InfoTotals} of all. Clients send INFO
@@ -65,14 +66,26 @@ final class InfoPlan implements Plan {
     parts.add(part(operation, routes.anchor, routes, exact));
     for (Route route : routes.serving) {
       if (hasTotals && !route.equals(routes.anchor)) {
-        Request part = part(operation, route, routes, exact);
-        part.rewritten = totals;
+        Request part = answeredBy(route, operation);
+        if (part == null) {
+          part = part(operation, route, routes, exact);
+          part.rewritten = totals;
+        }
         parts.add(part);
       }
     }
     shards = parts.size();
     single = shards == 1 && !parts.getFirst().optional && (coversAllSlots || !hasTotals);
     return parts;
+  }
+
+  private static @Nullable Request answeredBy(Route route, Operation operation) {
+    for (Request part : operation.parts) {
+      if (part.answered && !part.failed && route.equals(part.planned)) {
+        return part;
+      }
+    }
+    return null;
   }
 
   private static Request part(Operation operation, Route route, Routes routes, boolean exact) {

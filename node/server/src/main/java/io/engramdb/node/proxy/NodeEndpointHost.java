@@ -171,17 +171,18 @@ record NodeEndpointHost(
   }
 
   @Override
-  public void attach(Backend backend, ClientMirror client) {
+  public Args handshake(Route.Node node, ClientMirror client) {
     ClientState state = client.state;
+    return Control.ATTACH.with(
+        Words.of(state.id), Words.of(state.address), Words.of(state.localAddress), token(node));
+  }
+
+  @Override
+  public void attach(Backend backend, ClientMirror client) {
     if (backend.link instanceof LocalLink local) {
-      local.attach(relays, state);
+      local.attach(relays, client.state);
     } else {
-      backend.link.send(
-          Control.ATTACH.with(
-              Words.of(state.id),
-              Words.of(state.address),
-              Words.of(state.localAddress),
-              token(backend.node)));
+      backend.link.send(handshake(backend.node, client));
     }
   }
 

@@ -273,10 +273,14 @@ public final class SidecarHost implements EndpointHost {
   }
 
   @Override
-  public void attach(Backend backend, ClientMirror client) {
+  public Args handshake(Route.Node node, ClientMirror client) {
     Credentials credentials = requireNonNull(client.login).credentials;
-    backend.link.send(
-        credentials.appendTo(Control.OPEN, Words.of(Control.VERSION), Words.of(backend.node.id())));
+    return credentials.appendTo(Control.OPEN, Words.of(Control.VERSION), Words.of(node.id()));
+  }
+
+  @Override
+  public void attach(Backend backend, ClientMirror client) {
+    backend.link.send(handshake(backend.node, client));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -37,8 +38,9 @@ final class LocalProcess implements ProcessStatus {
   private record CpuTime(long userUsec, long systemUsec) {}
 
   /** Found on first use, because the JVM's management would delay the start. */
-  private static final class BufferPools {
-    static final List<BufferPoolMXBean> ALL =
+  private static final class Beans {
+    static final MemoryMXBean MEMORY = ManagementFactory.getMemoryMXBean();
+    static final List<BufferPoolMXBean> BUFFER_POOLS =
         ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
   }
 
@@ -110,7 +112,7 @@ final class LocalProcess implements ProcessStatus {
 
   @Override
   public long heapUsedBytes() {
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    return Beans.MEMORY.getHeapMemoryUsage().getUsed();
   }
 
   @Override
@@ -126,7 +128,7 @@ final class LocalProcess implements ProcessStatus {
   @Override
   public long directBytes() {
     long bytes = Math.max(0, PlatformDependent.usedDirectMemory());
-    for (BufferPoolMXBean pool : BufferPools.ALL) {
+    for (BufferPoolMXBean pool : Beans.BUFFER_POOLS) {
       if (pool.getName().equals("direct")) {
         bytes += pool.getMemoryUsed();
       }

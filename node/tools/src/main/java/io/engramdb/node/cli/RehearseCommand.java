@@ -36,6 +36,7 @@ final class RehearseCommand implements Callable<Integer> {
   private static final Duration LOAD = Duration.ofSeconds(7);
   private static final int SNAPSHOTS = 4;
   private static final int KEYS = 50_000;
+  private static final int GREETINGS = 300;
   private static final String SMALL_HASHES =
       "for i = 1, 10000 do redis.call('HSET', ARGV[1] .. ':' .. i, 'a', i, 'b', 'x', 'c', 'y') end";
   private static final String HOST = "127.0.0.1";
@@ -124,10 +125,18 @@ final class RehearseCommand implements Callable<Integer> {
     steps.run("taking snapshots", RehearseCommand::snapshots);
   }
 
+  /** The first requests of libraries, each round on a new connection. */
   private static void greet(ServerAddress primary) throws IOException {
-    try (RespClient client = RespClient.connect(primary, TrainingSteps.NO_TIMEOUT)) {
-      client.call("PING");
-      client.call("INFO", "replication");
+    for (int round = 0; round < GREETINGS; round++) {
+      try (RespClient client = RespClient.connect(primary, TrainingSteps.NO_TIMEOUT)) {
+        client.call("PING");
+        client.call("CLIENT", "SETINFO", "LIB-NAME", "training");
+        client.call("INFO");
+        client.ask("HELLO", "2");
+        if (round == 0) {
+          client.ask("COMMAND");
+        }
+      }
     }
   }
 
