@@ -92,18 +92,55 @@ public final class DumpPayload {
     }
   }
 
+  /** Whether a payload that begins with this byte holds a hash with a template. */
+  public static boolean beginsTemplateHash(byte first) {
+    return RdbValueType.hasTemplate(first);
+  }
+
+  /** A module type, and the encoding of one of its values. */
+  public record ModuleId(String name, int encoding) {}
+
   /** The name of the module type whose value a payload starts with, or null. */
   public static @Nullable String moduleOf(byte[] payload) {
-    if (payload.length == 0 || payload[0] != RdbValueType.MODULE) {
+    ModuleId id = moduleIdOf(ByteBuffer.wrap(payload));
+    return id == null ? null : id.name();
+  }
+
+  /** The same with the encoding, for the remaining bytes of a heap buffer. */
+  public static @Nullable ModuleId moduleIdOf(ByteBuffer payload) {
+    int size = payload.remaining();
+    if (size == 0 || payload.get(payload.position()) != RdbValueType.MODULE) {
       return null;
     }
     try {
-      RdbInput input = new RdbInput(new ByteArrayInputStream(payload), payload.length, 0);
+      int offset = payload.arrayOffset() + payload.position();
+      RdbInput input =
+          new RdbInput(new ByteArrayInputStream(payload.array(), offset, size), size, 0);
       input.readByte();
-      return ModuleReader.name(input.readLength());
+      long id = input.readLength();
+      return new ModuleId(ModuleReader.name(id), ModuleReader.encodingVersion(id));
     } catch (IOException malformed) {
       return null;
     }
+  }
+
+  /** Whether the footer names a version of Redis that is not written. */
+  public static boolean isNewerThanWritten(ByteBuffer payload) {
+    int number = payload.remaining() < FOOTER_SIZE_BYTES ? 0 : versionNumber(payload);
+    return number > RdbVersion.NEWEST_WRITTEN && number < FIRST_OF_VALKEY;
+  }
+
+  /** Copies a valid payload with the footer of the newest written version, which has its type. */
+  public static byte[] withWrittenVersion(ByteBuffer payload) {
+    ByteBuffer copy = ByteBuffer.allocate(payload.remaining()).order(ByteOrder.LITTLE_ENDIAN);
+    copy.put(payload.slice(payload.position(), payload.remaining() - FOOTER_SIZE_BYTES));
+    copy.putShort((short) RdbVersion.NEWEST_WRITTEN);
+    return copy.putLong(RdbChecksum.update(0, copy.array(), 0, copy.position())).array();
+  }
+
+  private static int versionNumber(ByteBuffer payload) {
+    int at = payload.limit() - FOOTER_SIZE_BYTES;
+    return Byte.toUnsignedInt(payload.get(at)) | (Byte.toUnsignedInt(payload.get(at + 1)) << 8);
   }
 
   private static void end(RdbOutput output, int version) throws IOException {
@@ -158,9 +195,7 @@ public final class DumpPayload {
         input,
         () -> {
           int type = input.readByte();
-          if (!RdbValueType.isKnown(type)) {
-            throw input.fault(RdbFault.UNKNOWN_TYPE, 0, RdbValueType.unknown(type));
-          }
+          RdbValueType.requireKnown(type, version, 0);
           values.read(version, type, key, visitor);
           checkAtEnd(input);
         });
@@ -230,7 +265,7 @@ public final class DumpPayload {
       throw new RdbException(RdbFault.TRUNCATED, 0, "the payload is too short");
     }
     payload.order(ByteOrder.LITTLE_ENDIAN);
-    int number = Short.toUnsignedInt(payload.getShort(end - VERSION_SIZE_BYTES));
+    int number = versionNumber(payload);
     RdbVersion version = new RdbVersion(number >= FIRST_OF_VALKEY, number);
     // Valkey numbers its versions apart from those of Redis.
     int comparable = version.valkey() ? RdbVersion.NEWEST_READ : number;
@@ -240,8 +275,10 @@ public final class DumpPayload {
           end - VERSION_SIZE_BYTES,
           "a payload of version " + number + " can't be read");
     }
-    if (payload.getLong(end)
-        != RdbChecksum.update(0, payload.array(), payload.arrayOffset(), end)) {
+    long stored = payload.getLong(end);
+    // Redis 8.10 omits it when it replicates HIMPORT as RESTORE.
+    boolean omitted = stored == 0 && version.hasHashTemplates();
+    if (!omitted && stored != RdbChecksum.update(0, payload.array(), payload.arrayOffset(), end)) {
       throw new RdbException(RdbFault.CHECKSUM, end, "the checksum of the payload is wrong");
     }
     return version;

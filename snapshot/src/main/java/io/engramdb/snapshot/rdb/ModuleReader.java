@@ -248,7 +248,7 @@ final class ModuleReader {
     };
   }
 
-  private static int encodingVersion(long id) {
+  static int encodingVersion(long id) {
     return (int) id & (1 << VERSION_BITS) - 1;
   }
 

@@ -32,9 +32,12 @@ public final class RdbException extends IOException {
     initCause(cause);
   }
 
-  /** "unsupported" if the file may be intact but needs a module, otherwise "damaged". */
+  /** "unsupported" if the file may be intact but is newer or needs a module, else "damaged". */
   public String verdict() {
-    return fault == RdbFault.MODULE ? "unsupported" : "damaged";
+    return switch (fault) {
+      case MODULE, UNSUPPORTED_VERSION, UNSUPPORTED_VALUE -> "unsupported";
+      default -> "damaged";
+    };
   }
 
   /** Adds the key in which it was seen, unless one is known. */

@@ -23,5 +23,7 @@ public enum RdbFault {
   /** The visitor refused what it was given. */
   REFUSED,
   /** A value of a supported module that its type does not load. */
-  MODULE_VALUE
+  MODULE_VALUE,
+  /** A value that may be intact, in a type or a module's encoding that is not read. */
+  UNSUPPORTED_VALUE
 }

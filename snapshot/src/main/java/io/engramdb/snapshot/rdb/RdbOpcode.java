@@ -18,5 +18,8 @@ final class RdbOpcode {
   /** Of Redis 8.6 and newer; Valkey means a slot that is being moved. */
   static final int KEY_METADATA = 243;
 
+  /** Of Redis 8.10 and newer. */
+  static final int HASH_TEMPLATE = 242;
+
   private RdbOpcode() {}
 }

@@ -319,6 +319,12 @@ public final class RdbReader implements Closeable {
       case RdbOpcode.FUNCTION -> visitor.function(input.readString());
       case RdbOpcode.FUNCTION_PRE_RELEASE -> visitor.function(readPreReleaseFunction());
       case RdbOpcode.MODULE_AUX -> modules.aux(visitor);
+      case RdbOpcode.HASH_TEMPLATE -> {
+        if (!version.hasHashTemplates()) {
+          throw input.fault(RdbFault.UNKNOWN_TYPE, start, RdbValueType.unknown(opcode));
+        }
+        values.templates.define();
+      }
       default -> readKey(opcode, start, visitor);
     }
     return true;
@@ -364,10 +370,8 @@ public final class RdbReader implements Closeable {
   private void readKey(int type, long start, RdbVisitor visitor) throws IOException {
     key.recordOffset = recordStart < 0 ? start : recordStart;
     recordStart = -1;
-    if (!RdbValueType.isKnown(type)) {
-      // Before its name is read: what is no value has none.
-      throw input.fault(RdbFault.UNKNOWN_TYPE, start, RdbValueType.unknown(type));
-    }
+    // Before its name is read: what is no value has none.
+    RdbValueType.requireKnown(type, version, start);
     key.name = input.readString();
     key.storedType = type;
     inKey = true;

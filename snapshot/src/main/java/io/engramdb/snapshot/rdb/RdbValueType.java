@@ -39,11 +39,29 @@ final class RdbValueType {
 
   static final int ARRAY = 28;
 
+  static final int HASH_TEMPLATE_LISTPACK = 29;
+  static final int HASH_TEMPLATE_LISTPACK_REFERENCE = 30;
+  static final int HASH_TEMPLATE_ARRAY = 31;
+  static final int HASH_TEMPLATE_ARRAY_REFERENCE = 32;
+
+  /** Only special builds of Redis write it. */
+  private static final int GCRA = 33;
+
   private RdbValueType() {}
 
-  /** Whether values of that type are read; what is higher is no value, or a newer one. */
-  static boolean isKnown(int type) {
-    return type <= ARRAY;
+  /** Refuses what is no value, or a newer one. */
+  static void requireKnown(int type, RdbVersion version, long offset) throws RdbException {
+    if (type == GCRA && version.hasHashTemplates()) {
+      throw new RdbException(
+          RdbFault.UNSUPPORTED_VALUE, offset, "a GCRA rate limiter (type 33) can't be read");
+    }
+    if (type > (version.hasHashTemplates() ? HASH_TEMPLATE_ARRAY_REFERENCE : ARRAY)) {
+      throw new RdbException(RdbFault.UNKNOWN_TYPE, offset, unknown(type));
+    }
+  }
+
+  static boolean hasTemplate(int type) {
+    return type >= HASH_TEMPLATE_LISTPACK && type <= HASH_TEMPLATE_ARRAY_REFERENCE;
   }
 
   static boolean isStream(int type) {

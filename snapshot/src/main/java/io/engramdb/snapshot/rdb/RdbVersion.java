@@ -8,11 +8,11 @@ package io.engramdb.snapshot.rdb;
  * @param number the version
  */
 public record RdbVersion(boolean valkey, int number) {
-  /** Newest version of Redis that is read, that of Redis 8.8. */
-  public static final int NEWEST_READ = 14;
+  /** Newest version of Redis that is read, that of Redis 8.10. */
+  public static final int NEWEST_READ = 15;
 
   /** Newest version of Redis that is written. */
-  public static final int NEWEST_WRITTEN = NEWEST_READ;
+  public static final int NEWEST_WRITTEN = 14;
 
   /** The only version of Valkey's line that is read. */
   public static final int VALKEY_9 = 80;
@@ -38,12 +38,19 @@ public record RdbVersion(boolean valkey, int number) {
   /** Version of Redis 8.8, the first with pending entries that belong to no consumer. */
   public static final int REDIS_8_8 = 14;
 
+  /** Version of Redis 8.10, the first with hash templates. */
+  public static final int REDIS_8_10 = 15;
+
   /** First version that ends in a checksum. */
   static final int FIRST_WITH_CHECKSUM = 5;
 
   /** Whether files of this version can be written. */
   public static boolean isWritable(int number) {
     return number == VALKEY_9 || (number >= OLDEST_WRITTEN && number <= NEWEST_WRITTEN);
+  }
+
+  boolean hasHashTemplates() {
+    return !valkey && number >= REDIS_8_10;
   }
 
   boolean isReadable() {

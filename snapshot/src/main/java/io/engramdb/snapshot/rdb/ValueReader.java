@@ -19,6 +19,8 @@ final class ValueReader {
   private static final int PAIR = 2;
   private static final int TRIPLE = 3;
 
+  final HashTemplates templates;
+
   private final RdbInput input;
   private final RdbLimits limits;
   private final MemberSet members;
@@ -39,6 +41,7 @@ final class ValueReader {
     this.modules = modules;
     this.members = new MemberSet(limits.trackedMembers());
     this.streams = new StreamReader(input, this, limits);
+    this.templates = new HashTemplates(input, this, limits);
   }
 
   /** Values of which not all members were watched for duplicates. */
@@ -86,6 +89,11 @@ final class ValueReader {
       case RdbValueType.HASH_EXPIRY -> expiringHash(key, visitor, true);
       case RdbValueType.HASH_LISTPACK_EXPIRY_PRE_RELEASE, RdbValueType.HASH_LISTPACK_EXPIRY ->
           packedExpiringHash(type, key, visitor);
+      case RdbValueType.HASH_TEMPLATE_LISTPACK,
+          RdbValueType.HASH_TEMPLATE_LISTPACK_REFERENCE,
+          RdbValueType.HASH_TEMPLATE_ARRAY,
+          RdbValueType.HASH_TEMPLATE_ARRAY_REFERENCE ->
+          templates.read(type, key, visitor);
       default -> throw unknown(type);
     }
     lastOpened.release();
@@ -139,7 +147,7 @@ final class ValueReader {
     return input.fault(RdbFault.MALFORMED, input.offsetInString(cursor.offset()), reason);
   }
 
-  private boolean next(PackedCursor cursor) throws RdbException {
+  boolean next(PackedCursor cursor) throws RdbException {
     try {
       return cursor.next();
     } catch (PackedException e) {
@@ -193,7 +201,7 @@ final class ValueReader {
     return unique(input.readString(), what, offset);
   }
 
-  private byte[] readFieldValue() throws IOException {
+  byte[] readFieldValue() throws IOException {
     return take(input.readString(ReadMemory.Buffer.FIELD_VALUE));
   }
 
@@ -201,7 +209,7 @@ final class ValueReader {
     return unique(cursor.bytes(), what, input.offsetInString(cursor.offset()));
   }
 
-  private byte[] unique(byte[] member, String what, long offset) throws RdbException {
+  byte[] unique(byte[] member, String what, long offset) throws RdbException {
     take(member);
     if (!members.add(member)) {
       throw input.fault(
@@ -210,7 +218,7 @@ final class ValueReader {
     return member;
   }
 
-  private void endTracked(RdbVisitor visitor) throws IOException {
+  void endTracked(RdbVisitor visitor) throws IOException {
     if (members.untracked()) {
       untrackedValues++;
     }
@@ -290,13 +298,18 @@ final class ValueReader {
     }
   }
 
+  /** Begins a hash whose fields do not expire. */
+  void beginHash(RdbKey key, long count, RdbVisitor visitor) throws IOException {
+    members.clear(count);
+    visitor.beginHash(key, count, false);
+  }
+
   private void hash(RdbKey key, RdbVisitor visitor) throws IOException {
     long count = input.readCount(2);
     if (skipIfEmpty(count, key, visitor)) {
       return;
     }
-    members.clear(count);
-    visitor.beginHash(key, count, false);
+    beginHash(key, count, visitor);
     for (long i = 0; i < count; i++) {
       byte[] field = readUnique("field");
       visitor.field(field, readFieldValue(), RdbKey.NO_EXPIRY);

@@ -29,7 +29,8 @@
  * <tr><td>244</td><td>hint: slot, keys, expiring keys</td><td>3 lengths</td></tr>
  * <tr><td>243</td><td>from version 13 on: data of modules at the next key</td>
  *     <td>n × (4 bytes, items)</td></tr>
- * <tr><td>0–27</td><td>a key</td><td>string name, then the value by this type</td></tr>
+ * <tr><td>242</td><td>from version 15 on: hash template</td><td>length id, n × string</td></tr>
+ * <tr><td>0–32</td><td>a key</td><td>string name, then the value by this type</td></tr>
  * </table>
  *
  * <h2>Lengths and strings</h2>
@@ -66,9 +67,15 @@
  *     string, string): no expiry if t is 0, else from + t - 1</td></tr>
  * <tr><td>25</td><td>12</td><td>hash</td><td>int64 earliest ms, listpack as in 23</td></tr>
  * <tr><td>26, 27</td><td>13, 14</td><td>stream</td><td>below</td></tr>
+ * <tr><td>29</td><td>15</td><td>hash</td><td>names, listpack: any number, then the values</td></tr>
+ * <tr><td>30</td><td>15</td><td>hash</td><td>listpack: id of a template, then the values</td></tr>
+ * <tr><td>31</td><td>15</td><td>hash</td><td>names, a string for each</td></tr>
+ * <tr><td>32</td><td>15</td><td>hash</td><td>length id of a template, a string for each</td></tr>
  * </table>
  *
- * Packed blobs are strings, so they may be compressed. A module's items are a length each: 0 end, 1
+ * The names of types 29 and 31 are the length 0 and a listpack, or the length 1 and n × string.
+ *
+ * <p>Packed blobs are strings, so they may be compressed. A module's items are a length each: 0 end, 1
  * and 2 a length, 3 and 4 four and eight bytes, 5 a string.
  *
  * <h2>Streams</h2>
@@ -95,7 +102,7 @@
  *
  * <h2>What is refused</h2>
  *
- * Versions above 14 except Valkey's 80: their types are not known, and after one unknown value
+ * Versions above 15 except Valkey's 80: their types are not known, and after one unknown value
  * nothing more can be found. What servers leave out (empty collections) is left out.
  */
 @NullMarked

@@ -283,7 +283,7 @@ class RdbReaderTest {
       assertEquals(
           RdbFault.NOT_AN_RDB, fault(new RdbBytes().raw(header).end(), LIMITS).fault(), header);
     }
-    for (String header : new String[] {"REDIS0000", "REDIS0015", "REDIS0080", "VALKEY081"}) {
+    for (String header : new String[] {"REDIS0000", "REDIS0016", "REDIS0080", "VALKEY081"}) {
       assertEquals(
           RdbFault.UNSUPPORTED_VERSION,
           fault(new RdbBytes().raw(header).end(), LIMITS).fault(),

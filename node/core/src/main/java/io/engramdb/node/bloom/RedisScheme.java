@@ -3,6 +3,7 @@ package io.engramdb.node.bloom;
 import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.MurmurHash;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
@@ -182,7 +183,7 @@ record RedisScheme(int flags, long expansion) implements Scheme {
   }
 
   private static BloomValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding <= TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding <= TYPE.encodingVersion());
     long items = in.readLong();
     long count = inRange(in.readLong(), 1, BloomValue.MAX_FILTERS, "number of filters");
     long flags = encoding >= FIRST_WITH_FLAGS ? in.readLong() : 0;

@@ -3,6 +3,7 @@ package io.engramdb.node.bloom;
 import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
@@ -143,7 +144,7 @@ record ValkeyScheme(long expansion, double error, double tightening, boolean ran
   }
 
   private static BloomValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == TYPE.encodingVersion());
     long count = inRange(in.readLong(), 1, BloomValue.MAX_FILTERS, "number of filters");
     long expansion = inRange(in.readLong(), 0, 0xffff_ffffL, "expansion");
     double error = in.readDouble();

@@ -38,6 +38,7 @@ import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.NewerPayloads;
 import io.engramdb.node.rdb.ValueDump;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -177,6 +178,7 @@ final class DumpCommands implements CommandFamily {
       throw NEGATIVE_TTL;
     }
     Value value = decode(cx, args);
+    byte[] older = NewerPayloads.forLog(args, value, cx.memory());
     long expireAtMs = expiry(ttlMs, options.absoluteAt > 0, cx.nowMs());
     if (present != null) {
       cx.db().remove(present);
@@ -199,7 +201,7 @@ final class DumpCommands implements CommandFamily {
     if (options.frequency != Options.NONE) {
       cx.db().setFrequency(added, (int) options.frequency);
     }
-    record(cx, args, expireAtMs, options, present);
+    record(cx, args, older, expireAtMs, options, present);
     reply.ok();
   }
 
@@ -257,7 +259,7 @@ final class DumpCommands implements CommandFamily {
   }
 
   private static void record(
-      ExecutionContext cx, Args args, long expireAtMs, Options options, @Nullable Entry replaced) {
+      ExecutionContext cx, Args args, byte @Nullable [] olderPayload, long expireAtMs, Options options, @Nullable Entry replaced) {
     boolean expires = expireAtMs != Entry.NO_EXPIRY;
     boolean idle = options.idleSeconds != Options.NONE;
     boolean counted = options.frequency != Options.NONE;
@@ -266,7 +268,11 @@ final class DumpCommands implements CommandFamily {
     effects.begin(cx.db().index(), EffectWords.RESTORE, words);
     effects.argument(args, 1);
     effects.argument(expires ? expireAtMs : 0);
-    effects.argument(args, 3);
+    if (olderPayload == null) {
+      effects.argument(args, 3);
+    } else {
+      effects.argument(olderPayload);
+    }
     if (replaced != null) {
       effects.argument(EffectWords.REPLACE);
     }

@@ -1,5 +1,6 @@
 package io.engramdb.node.json;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.value.ModuleInput;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class JsonRdb {
       switch (encoding) {
         case TREE -> readTree(in, out);
         case CBOR -> new CborReader(in.readString(), out).read();
-        default -> throw new IOException("the encoding is not supported");
+        default -> throw new UnknownEncodingException();
       }
     } catch (CommandError limit) {
       throw new IOException(limit.getMessage(), limit);

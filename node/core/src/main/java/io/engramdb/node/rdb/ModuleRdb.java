@@ -1,5 +1,6 @@
 package io.engramdb.node.rdb;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
@@ -92,7 +93,9 @@ final class ModuleRdb {
 
   static RdbRefusal malformed(String module, int version, IOException cause) {
     String reason = cannotRead(module, version) + ": " + cause.getMessage();
-    RdbRefusal refusal = new RdbRefusal(RdbFault.MODULE_VALUE, reason);
+    boolean unknown = cause instanceof UnknownEncodingException;
+    RdbRefusal refusal =
+        new RdbRefusal(unknown ? RdbFault.UNSUPPORTED_VALUE : RdbFault.MODULE_VALUE, reason);
     refusal.initCause(cause);
     return refusal;
   }

@@ -48,7 +48,9 @@ public final class ValueDump {
     /** The reason if the payload's module is unknown or refuses it, otherwise null. */
     public @Nullable String moduleReason() {
       return getCause() instanceof RdbException e
-              && (e.fault() == RdbFault.MODULE || e.fault() == RdbFault.MODULE_VALUE)
+              && (e.fault() == RdbFault.MODULE
+ || e.fault() == RdbFault.MODULE_VALUE
+ || e.fault() == RdbFault.UNSUPPORTED_VALUE)
           ? e.reason()
           : null;
     }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:the file is whole",
-      "1:the file is damaged, needs an unsupported module or can't be read"
+      "1:the file is damaged, is unsupported or can't be read"
     })
 final class RdbCheckCommand implements Callable<Integer> {
   @Mixin RdbFileOptions options;

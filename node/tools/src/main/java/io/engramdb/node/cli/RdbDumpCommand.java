@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:everything was written",
-      "1:the file is damaged, needs an unsupported module or can't be read"
+      "1:the file is damaged, is unsupported or can't be read"
     })
 final class RdbDumpCommand implements Callable<Integer> {
   @Mixin RdbFileOptions options;

@@ -3,6 +3,7 @@ package io.engramdb.node.sketch.countmin;
 import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.value.HeapSize;
@@ -13,6 +14,7 @@ import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Grid;
+import io.engramdb.node.sketch.SketchLimits;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class CountMinValue extends ModuleValue implements Lendable {
   static final ModuleType TYPE =
       new ModuleType("CMSk-TYPE", 0, Sketches.REQUIRED_VERSION, CountMinValue::load);
+
+  /** The encoding of RedisBloom 8.12, which is only read. */
+  private static final int WITH_CELL_SIZE = 1;
 
   /** This object and its grid. */
   private static final int OVERHEAD_BYTES = 48 + ReferenceWidth.widening(CountMinValue.class);
@@ -148,9 +153,31 @@ final class CountMinValue extends ModuleValue implements Lendable {
   }
 
   private static CountMinValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding <= WITH_CELL_SIZE);
     Grid grid = Grid.load(in);
     long total = in.readLong();
-    return new CountMinValue(grid, grid.loadCells(in, Integer.BYTES), total);
+    long cellBytes = encoding == WITH_CELL_SIZE ? in.readLong() : Integer.BYTES;
+    check(Long.bitCount(cellBytes) == 1 && cellBytes > 0 && cellBytes <= Long.BYTES, "the cell size is invalid");
+    byte[] cells = grid.loadCells(in, (int) cellBytes);
+    return new CountMinValue(
+        grid, cellBytes == Integer.BYTES ? cells : toCounters(cells, grid, in), total);
+  }
+
+  /** Converts little-endian cells of another size, which keeps every estimate. */
+  private static byte[] toCounters(byte[] cells, Grid grid, ModuleInput in) throws IOException {
+    if (counterBytes(grid) > SketchLimits.MAX_BYTES) {
+      throw new UnknownEncodingException("the sketch is too large with cells of 4 bytes");
+    }
+    in.reserve(heapBytes(grid));
+    byte[] counters = new byte[(int) counterBytes(grid)];
+    int cellBytes = (int) (cells.length / grid.cells());
+    for (int at = 0; at < cells.length; at++) {
+      if (at % cellBytes < Integer.BYTES) {
+        counters[at / cellBytes * Integer.BYTES + at % cellBytes] = cells[at];
+      } else if (cells[at] != 0) {
+        throw new UnknownEncodingException("a counter exceeds " + Grid.MAX_COUNT);
+      }
+    }
+    return counters;
   }
 }

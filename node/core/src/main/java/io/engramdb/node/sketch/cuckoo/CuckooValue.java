@@ -3,6 +3,7 @@ package io.engramdb.node.sketch.cuckoo;
 import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.value.HeapSize;
@@ -314,7 +315,7 @@ final class CuckooValue extends ModuleValue implements Lendable {
   }
 
   private static CuckooValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == TYPE.encodingVersion());
     Header header = Header.load(in);
     in.reserve(payloadBytes(0, header.tables()));
     CuckooValue value = new CuckooValue(header);

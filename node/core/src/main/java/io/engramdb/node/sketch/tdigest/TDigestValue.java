@@ -4,6 +4,7 @@ import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.Lendable;
@@ -242,7 +243,7 @@ final class TDigestValue extends ModuleValue implements Lendable {
   }
 
   private static TDigestValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == TYPE.encodingVersion());
     TDigestValue value =
         new TDigestValue((int) whole(in.readDouble(), 1, MAX_COMPRESSION, "compression"));
     double min = in.readDouble() + 0.0;

@@ -4,6 +4,7 @@ import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.MurmurHash;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.Args;
@@ -177,7 +178,7 @@ final class TopKValue extends ModuleValue implements Lendable {
   }
 
   private static TopKValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == TYPE.encodingVersion());
     int k = (int) inRange(in.readLong(), 1, Leaders.MAX_K, "number of entries");
     Grid grid = Grid.load(in);
     double decay = in.readDouble();

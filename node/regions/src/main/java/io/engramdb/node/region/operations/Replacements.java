@@ -6,6 +6,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.rdb.NewerPayloads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -59,8 +60,9 @@ final class Replacements {
       case DELETES_UNLESS_COMPARED -> onlyIf(request.count() > 2, request);
       case BY_PAST_DEADLINE ->
           onlyIf(request.count() > 3 && hasPastDeadline(spec, request, nowMs), request);
+      // Another region may not read a newer payload, so it gets the result instead.
       case FROM_PAYLOAD ->
-          has(request, RESTORE_OPTIONS_WORD, "REPLACE") || exists(request, keys)
+          has(request, RESTORE_OPTIONS_WORD, "REPLACE") || exists(request, keys) || NewerPayloads.isIn(request)
               ? List.of()
               : List.of(renamed(RESTORE, request, 1));
       case AT_ROOT -> onlyIf(Replaces.namesRoot(request), request);

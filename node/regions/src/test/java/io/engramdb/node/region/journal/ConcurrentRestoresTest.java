@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.node.command.Args;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,6 +37,19 @@ class ConcurrentRestoresTest {
 
     assertEquals(expected, pair.a.run(query));
     assertEquals(expected, pair.b.run(query));
+  }
+
+  @Test
+  void aPayloadOfRedis810TravelsAsItsResultSoTheLaterValueStays() {
+    RegionPair pair = new RegionPair();
+    assertEquals("+OK", pair.a.run("SET k earlier"));
+    pair.advance(10);
+    assertEquals("+OK", pair.b.run(Args.of("RESTORE", "k", "0", "\0\5later\17" + "\0".repeat(9))));
+
+    pair.converge();
+
+    assertEquals(":5", pair.a.run("STRLEN k"));
+    assertEquals(":5", pair.b.run("STRLEN k"));
   }
 
   private static Args restoreAfter(String writes) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.suggest;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
@@ -129,7 +130,7 @@ public final class SuggestionValue extends ModuleValue {
 
   private static SuggestionValue load(ModuleInput in, int encoding) throws IOException {
     if (encoding > ENCODING_WITH_COUNTS) {
-      throw new IOException("the encoding is not supported");
+      throw new UnknownEncodingException();
     }
     long count = in.readLong();
     if (count < 0) {

@@ -1,5 +1,6 @@
 package io.engramdb.node.search.vectorset;
 
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.search.vector.CodeSpace;
@@ -34,7 +35,7 @@ final class StoredForm {
 
   /** Reads the header. */
   StoredForm(ModuleInput in, int encoding) throws IOException {
-    check(encoding == 0, "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == 0);
     this.in = in;
     long dimensions = in.readLong();
     size = in.readLong();
