@@ -62,6 +62,7 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
   private final ReadThrottle throttle;
   private final ClientSocket socket;
   private final ReplyOutput output;
+  private final ReceiveWindows.Window window;
 
   private @Nullable RequestHandler session;
   private Stage stage = Stage.OPENING;
@@ -105,6 +106,7 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
     backlog = new InputBacklog(budget);
     pump = new RequestPump(server, budget, this, backlog);
     throttle = new ReadThrottle(server, budget, backlog);
+    window = server.windows().ofClient(KernelBuffers.ofClient(socket.channel()));
   }
 
   // --- channel events
@@ -162,6 +164,7 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
       return;
     }
     receivedBytes += bytes.readableBytes();
+    window.received(bytes.readableBytes());
     lateBytes = reading ? 0 : lateBytes + bytes.readableBytes();
     server.metrics().clientInput.sample(inputBytes() + bytes.readableBytes());
     pump.received(current, bytes);
@@ -334,6 +337,7 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
     stage = Stage.CLOSED;
     pump.stop();
     output.clear();
+    window.close();
     server.left(this);
     RequestHandler current = session;
     session = null;

@@ -92,7 +92,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> {
     try {
       if (!SocketAddresses.isOfFile(channel)) {
         config.setOption(ChannelOption.TCP_NODELAY, true);
-        KernelBuffers.boundClient(channel, server.connectionCount());
+        KernelBuffers.boundUnsent(channel);
       }
       server.transport().keepAlive(channel, server.limits().keepAliveSeconds());
     } catch (ChannelException _) {

@@ -2,11 +2,14 @@ package io.engramdb.node.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.uring.IoUringChannelOption;
 import io.netty.channel.uring.IoUringSocketChannel;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,34 +17,33 @@ import org.jspecify.annotations.NullMarked;
  * cgroup v2 counts them against the memory limit.
  */
 @NullMarked
-final class KernelBuffers {
+record KernelBuffers(Channel channel, int receiveBytes) implements ReceiveWindows.Socket {
   /** Bytes in flight do not count, so this does not slow a distant client. */
   private static final long UNSENT_BYTES = 32 << 10;
 
-  /** Linux doubles these two sizes. */
+  /** Linux doubles these three sizes, and caps them at {@code net.core.rmem_max}. */
   private static final int CLIENT_RECEIVE_BYTES = 128 << 10;
 
   private static final int LINK_RECEIVE_BYTES = 64 << 10;
+  private static final int LARGE_RECEIVE_BYTES = 3 << 20;
 
-  /** A bulk load has few connections, and may need a large window for each. */
-  private static final int CLIENTS_WITH_LARGE_WINDOWS = 8;
+  /** Since Linux 5.15. The value 0 resumes the tuning that a fixed size has ended. */
+  static final ChannelOption<Integer> BUFFER_LOCK =
+      new IntegerUnixChannelOption("SO_BUF_LOCK", /* level= */ 1, /* optname= */ 72);
 
-  private KernelBuffers() {}
+  /** Assumed where the transport does not tell it. */
+  private static final long DISTANT_MICROS = 50_000;
 
-  static void boundClient(Channel channel, int otherClients) {
-    boundUnsent(channel);
-    if (otherClients >= CLIENTS_WITH_LARGE_WINDOWS) {
-      channel.config().setOption(ChannelOption.SO_RCVBUF, CLIENT_RECEIVE_BYTES);
-    }
+  static KernelBuffers ofClient(Channel channel) {
+    return new KernelBuffers(channel, CLIENT_RECEIVE_BYTES);
   }
 
   /** An endpoint's link buffers the replies that its client does not read. */
-  static void boundLink(Channel channel) {
-    boundUnsent(channel);
-    channel.config().setOption(ChannelOption.SO_RCVBUF, LINK_RECEIVE_BYTES);
+  static KernelBuffers ofLink(Channel channel) {
+    return new KernelBuffers(channel, LINK_RECEIVE_BYTES);
   }
 
-  private static void boundUnsent(Channel channel) {
+  static void boundUnsent(Channel channel) {
     ChannelConfig config = channel.config();
     switch (channel) {
       case IoUringSocketChannel _ ->
@@ -49,6 +51,54 @@ final class KernelBuffers {
       case EpollSocketChannel _ ->
           config.setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_BYTES);
       default -> config.setOption(ChannelOption.SO_SNDBUF, CLIENT_RECEIVE_BYTES);
+    }
+  }
+
+  @Override
+  public void boundBuffer() {
+    onOwnLoop(() -> trySet(ChannelOption.SO_RCVBUF, receiveBytes));
+  }
+
+  @Override
+  public void releaseBuffer() {
+    onOwnLoop(
+        () -> {
+          if (!trySet(BUFFER_LOCK, 0)) {
+            trySet(ChannelOption.SO_RCVBUF, LARGE_RECEIVE_BYTES);
+          }
+        });
+  }
+
+  /** There the descriptor cannot be closed and reused meanwhile. */
+  private void onOwnLoop(Runnable change) {
+    if (!channel.isRegistered() || channel.eventLoop().inEventLoop()) {
+      change.run();
+    } else {
+      channel.eventLoop().execute(change);
+    }
+  }
+
+  private boolean trySet(ChannelOption<Integer> option, int value) {
+    try {
+      return channel.isOpen()
+          && !SocketAddresses.isOfFile(channel)
+          && channel.config().setOption(option, value);
+    } catch (ChannelException unknownOrReset) {
+      return false;
+    }
+  }
+
+  @Override
+  public long roundTripNanos() {
+    try {
+      return TimeUnit.MICROSECONDS.toNanos(
+          switch (channel) {
+            case IoUringSocketChannel socket -> socket.tcpInfo().rtt();
+            case EpollSocketChannel socket -> socket.tcpInfo().rtt();
+            default -> SocketAddresses.isOfFile(channel) ? 0 : DISTANT_MICROS;
+          });
+    } catch (ChannelException closed) {
+      return 0;
     }
   }
 }

@@ -136,7 +136,8 @@ public final class LinkDialer implements Link.Dialer {
                   link.failed("this node has too many open files");
                   registered.close();
                 } else {
-                  KernelBuffers.boundLink(registered.channel());
+                  KernelBuffers.boundUnsent(registered.channel());
+                  KernelBuffers.ofLink(registered.channel()).boundBuffer();
                 }
               }
 

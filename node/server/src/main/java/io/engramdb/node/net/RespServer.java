@@ -79,6 +79,7 @@ public final class RespServer {
   private final InputBudget endpointInputBudget;
 
   private final Set<ConnectionHandler> connections = new LinkedHashSet<>();
+  private final ReceiveWindows windows;
   private final ClientSockets sockets = new ClientSockets();
   private final IoThreads ioThreads;
   private final ManagerReserve reserve = new ManagerReserve();
@@ -92,6 +93,7 @@ public final class RespServer {
     this.loop = parts.loop().next();
     ioThreads =
         new IoThreads(parts.transport(), (PollingLoop) loop, parts.budget().readQueueLimitBytes());
+    windows = new ReceiveWindows(parts.budget()::socketLimitBytes, System::nanoTime);
     inputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     endpointInputBudget = new InputBudget(parts.budget(), task -> schedule(task, 0));
     loop.scheduleWithFixedDelay(
@@ -229,11 +231,6 @@ public final class RespServer {
     return List.copyOf(connections);
   }
 
-  /** Connections now; loop only. */
-  public int connectionCount() {
-    return connections.size();
-  }
-
   /** Sends a connection away that may not be served; returns whether it was. */
   boolean rejects(Channel channel, boolean tls) {
     byte[] reason = refusal(channel);
@@ -361,6 +358,10 @@ public final class RespServer {
       inputBudget.retrySoon();
       endpointInputBudget.retrySoon();
     }
+  }
+
+  ReceiveWindows windows() {
+    return windows;
   }
 
   private void sweepIdle() {

@@ -32,6 +32,7 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
   private @Nullable ChannelHandlerContext context;
   private @Nullable ReplyOutput output;
   private ConnectQueue.@Nullable Attempt attempt;
+  private ReceiveWindows.@Nullable Window window;
   private boolean paused;
   private boolean halfCloseDue;
   private boolean closed;
@@ -75,6 +76,7 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
   @Override
   public void channelActive(ChannelHandlerContext active) {
     output = new ReplyOutput(new DirectSocket(active.channel()));
+    window = server.windows().ofBounded(KernelBuffers.ofLink(active.channel()));
     flush();
   }
 
@@ -82,6 +84,9 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
   public void channelRead(ChannelHandlerContext reading, Object message) {
     endAttempt();
     ByteBuf bytes = (ByteBuf) message;
+    if (window != null && !paused && !closed) {
+      window.received(bytes.readableBytes());
+    }
     try {
       while (bytes.isReadable()) {
         int length = Math.min(bytes.readableBytes(), scratch.length);
@@ -192,6 +197,9 @@ final class SocketLink extends ChannelInboundHandlerAdapter implements Link, Rep
     closed = true;
     endAttempt();
     requests.release();
+    if (window != null) {
+      window.close();
+    }
     if (output != null) {
       output.clear();
     }
