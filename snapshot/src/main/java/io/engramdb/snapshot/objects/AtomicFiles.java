@@ -65,13 +65,19 @@ public final class AtomicFiles {
     write(file, out -> out.write(content), Access.DEFAULT, Mode.REPLACE_WITHOUT_SYNC);
   }
 
-  /** Fails if the file exists, even if it appears while the content is being written. */
-  static void create(Path file, Writer content) throws IOException {
-    write(file, content, Access.DEFAULT, Mode.CREATE);
+  /**
+   * Fails if the file exists, even if it appears while the content is being written.
+   *
+   * @return false on a disk without hard links, where two writers at one moment can both succeed
+   */
+  static boolean create(Path file, Writer content) throws IOException {
+    return write(file, content, Access.DEFAULT, Mode.CREATE);
   }
 
-  private static void write(Path file, Writer content, Access access, Mode mode)
+  /** Returns whether the file was published by a hard link. */
+  private static boolean write(Path file, Writer content, Access access, Mode mode)
       throws IOException {
+    boolean linked = false;
     boolean sync = mode != Mode.REPLACE_WITHOUT_SYNC;
     Path temporary =
         file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ObjectNames.TEMPORARY);
@@ -83,10 +89,13 @@ public final class AtomicFiles {
           out.sync();
         }
       }
-      if (mode == Mode.CREATE) {
-        Files.createLink(file, temporary);
-      } else {
+      if (mode != Mode.CREATE) {
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      } else if (HardLinks.tryLink(file, temporary)) {
+        linked = true;
+      } else {
+        // Without options, it checks that the name is free and then renames.
+        Files.move(temporary, file);
       }
     } finally {
       Files.deleteIfExists(temporary);
@@ -96,6 +105,7 @@ public final class AtomicFiles {
     if (sync && Files.isReadable(directory)) {
       DurableDirectories.sync(directory);
     }
+    return linked;
   }
 
   private static FileChannel open(Path temporary, Path file, Access access) throws IOException {

@@ -10,6 +10,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -20,6 +21,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +71,44 @@ public final class DirectoryObjects implements ObjectStore {
         () -> {
           DurableDirectories.create(file.getParent());
           if (onlyNew) {
-            AtomicFiles.create(file, out -> write(content, out));
+            create(file, out -> write(content, out));
           } else {
             AtomicFiles.replace(file, out -> write(content, out));
           }
           forceDirectories(file.getParent());
           return new PutReport(1, 0);
         });
+  }
+
+  private void create(Path file, AtomicFiles.Writer content) throws IOException {
+    if (!AtomicFiles.create(file, content)) {
+      StoreWarnings.warn(
+          description()
+              + " has no hard links: concurrent uploads of one object can overwrite each other");
+    }
+  }
+
+  /** A store that is not created yet stays so: its disk may still have to be mounted. */
+  @Override
+  public void probe() throws IOException {
+    Path directory = root.toAbsolutePath();
+    while (!Files.exists(directory)) {
+      directory = Objects.requireNonNull(directory.getParent());
+    }
+    Path file = directory.resolve("probe-" + UUID.randomUUID() + ObjectNames.TEMPORARY);
+    try {
+      try {
+        create(file, out -> out.write('\n'));
+      } finally {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      String why = e instanceof FileSystemException known ? known.getReason() : e.getMessage();
+      throw new StoreException(
+          why == null ? StoreFault.DENIED : StoreFault.REFUSED,
+          failed("write to", directory.toString(), why == null ? "access is denied" : why),
+          e);
+    }
   }
 
   private static void write(Content content, OutputStream out) throws IOException {

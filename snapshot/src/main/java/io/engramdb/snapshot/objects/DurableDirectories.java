@@ -7,9 +7,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Directory operations that survive a power cut. Syncing a file does not make its path durable. */
 public final class DurableDirectories {
+  private static final Pattern UNSUPPORTED = Pattern.compile("Invalid argument|not supported");
+
   private DurableDirectories() {}
 
   /** Creates a directory and its missing parents, and syncs the entry of each new one. */
@@ -34,7 +37,14 @@ public final class DurableDirectories {
   /** Makes the creations, renames and deletions in a directory durable. */
   public static void sync(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
+      try {
+        channel.force(true);
+      } catch (IOException e) {
+        // Some network disks cannot sync a directory, because their server has done that.
+        if (!UNSUPPORTED.matcher(String.valueOf(e.getMessage())).find()) {
+          throw e;
+        }
+      }
     }
   }
 }

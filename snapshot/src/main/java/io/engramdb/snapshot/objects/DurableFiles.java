@@ -51,11 +51,15 @@ public final class DurableFiles {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     } catch (IOException e) {
-      if (DISK_FAILURE.matcher(String.valueOf(e.getMessage())).find()) {
+      if (isDiskFailure(e)) {
         throw new IOException("cannot sync " + path + ": " + e.getMessage(), e);
       }
       LOG.debug("Cannot sync {}", path, e);
     }
+  }
+
+  static boolean isDiskFailure(IOException e) {
+    return DISK_FAILURE.matcher(String.valueOf(e.getMessage())).find();
   }
 
   /** Returns a text that changes when the file is written or replaced. Links are followed. */

@@ -86,6 +86,12 @@ public interface ObjectStore extends Closeable {
     each("", "", object -> false);
   }
 
+  /**
+   * Tries what backups need of the store, and leaves nothing in it. {@link StoreWarnings} gets what
+   * only limits them.
+   */
+  void probe() throws IOException;
+
   /** One object, or null. */
   @Nullable StoredObject find(String name) throws IOException;
 

@@ -6,6 +6,8 @@ public enum StoreFault {
   DENIED(false),
   /** There is no such object, bucket or directory. */
   NOT_FOUND(false),
+  /** The object is in a storage class such as Glacier, from which it must be thawed first. */
+  COLD(false),
   /** There is an object of that name, and it was to be a new one. */
   EXISTS(false),
   /** It does not answer in time, or asks to be asked less. */

@@ -164,6 +164,21 @@ public record StoreUrl(String scheme, String place, String prefix, Map<String, S
         : new StoreUrl(scheme, place, prefix, Map.of(KEY_FILE, dataKeyFile.toString()));
   }
 
+  /**
+   * Refuses a store that cannot take backups, whatever its state. Files can still be read from it.
+   *
+   * @throws IllegalArgumentException with the reason
+   */
+  public void requireFitForBackups() {
+    require(
+        !scheme.equals(S3) || !(place.endsWith("--x-s3") || place.endsWith("--xa-s3")),
+        place + " is a directory bucket, whose listings have no order; use a general purpose bucket");
+    String storageClass = options.getOrDefault("storage-class", "");
+    require(
+        !storageClass.matches("GLACIER|DEEP_ARCHIVE"),
+        "storage-class " + storageClass + " does not let an upload be read back; GLACIER_IR does");
+  }
+
   /** An option's value, or null. */
   public @Nullable String option(String name) {
     return options.get(name);

@@ -5,8 +5,11 @@ import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.archive.Segment;
 import io.engramdb.snapshot.archive.SegmentHead;
+import io.engramdb.snapshot.objects.StoreException;
+import io.engramdb.snapshot.objects.StoreFault;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.store.UnreadableSnapshot;
 import io.engramdb.snapshot.time.ClockHistory;
 import io.engramdb.snapshot.time.LogTime;
 import io.engramdb.snapshot.time.Occurrence;
@@ -38,20 +41,28 @@ public final class RestorePlanner {
   /** If set, the listing that all plans use, although the archive grows meanwhile. */
   private @Nullable List<Line> pinned;
 
-  /** What there is of one history. */
+  /** The histories that the last listing has left out. */
+  private final List<ColdHistory> cold = new ArrayList<>();
+
+  /**
+   * What there is of one history.
+   *
+   * @param beganEmpty whether the log makes the state alone, from its first record on
+   * @param firstLogTime of the first archived write; 0 if there is none
+   * @param coldSnapshot one that may precede those which were read
+   */
   private record Line(
       LogArchive.History history,
       List<StoredSnapshot> snapshots,
       List<LogArchive.Place> places,
-      SegmentHead first,
+      boolean beganEmpty,
       SegmentHead last,
       long firstLogTime,
-      ArchiveClock clock) {
+      ArchiveClock clock,
+      @Nullable UnreadableSnapshot coldSnapshot) {
 
-    /** Whether the log makes the state alone, from its first record on. */
-    boolean beganEmpty() {
-      boolean seeded = snapshots.stream().anyMatch(each -> each.manifest().index() < 0);
-      return !seeded && first.firstIndex() <= 1 && first.recordsBefore() == 0;
+    long firstIndex() {
+      return places.getFirst().firstIndex();
     }
 
     long beginsLogTime() {
@@ -65,7 +76,7 @@ public final class RestorePlanner {
     long beginsAt() {
       long snapshotIndex =
           snapshots.isEmpty() ? Long.MAX_VALUE : snapshots.getFirst().manifest().index();
-      return beganEmpty() ? first.firstIndex() : snapshotIndex;
+      return beganEmpty ? firstIndex() : snapshotIndex;
     }
 
     String text() {
@@ -120,6 +131,9 @@ public final class RestorePlanner {
 
   private Located locate(RestoreTarget target, String what) throws IOException {
     List<Line> all = lines();
+    for (ColdHistory each : cold) {
+      each.requireUnneeded(target);
+    }
     List<Located> fitting = new ArrayList<>();
     for (Line line : all) {
       RestoreTarget located = located(line, target);
@@ -150,6 +164,11 @@ public final class RestorePlanner {
 
   private Line lineOf(LogArchive.History history) throws IOException {
     List<Line> all = lines();
+    for (ColdHistory each : cold) {
+      if (each.history().equals(history)) {
+        throw each.failure();
+      }
+    }
     return only(
         all,
         all.stream().filter(each -> each.history().equals(history)).toList(),
@@ -215,12 +234,13 @@ public final class RestorePlanner {
   }
 
   private static boolean has(Line line, RestoreTarget target) {
+    boolean mayBeginEarlier = line.coldSnapshot() != null;
     return switch (target) {
       case RestoreTarget.Time time ->
-          line.beginsLogTime() <= time.ms() && time.ms() <= line.last().coveredLogTime();
+          (mayBeginEarlier || line.beginsLogTime() <= time.ms()) && time.ms() <= line.last().coveredLogTime();
       case RestoreTarget.Index index ->
-          line.beginsAt() <= index.index() && index.index() <= line.last().lastIndex();
-      case RestoreTarget.Newest newest -> line.beginsAt() < Long.MAX_VALUE;
+          (mayBeginEarlier || line.beginsAt() <= index.index()) && index.index() <= line.last().lastIndex();
+      case RestoreTarget.Newest newest -> mayBeginEarlier || line.beginsAt() < Long.MAX_VALUE;
     };
   }
 
@@ -281,7 +301,7 @@ public final class RestorePlanner {
               && line.last().lastGapIndex() <= 0
               && precedesAllWrites(line, line.clock().locate(ms));
     }
-    return empty;
+    return empty && cold.isEmpty();
   }
 
   private static boolean precedesAllWrites(Line line, long logTime) {
@@ -327,7 +347,7 @@ public final class RestorePlanner {
     long untilLogTime = logTimeOf(until.target());
     List<Long> starts = new ArrayList<>();
     if (line.beganEmpty()) {
-      starts.add(line.first().firstIndex());
+      starts.add(line.firstIndex());
     }
     for (StoredSnapshot each : line.snapshots()) {
       if (logTimeOfState(each) < sinceLogTime) {
@@ -378,7 +398,8 @@ public final class RestorePlanner {
   public RestorePlan between(StoredSnapshot from, StoredSnapshot to) throws IOException {
     LogArchive.History history =
         new LogArchive.History(from.manifest().shard(), from.manifest().incarnation());
-    Line line = line(history, List.of());
+    List<LogArchive.Place> places = archive.list(history.shard(), history.incarnation());
+    Line line = places.isEmpty() ? null : line(history, places, List.of(), List.of());
     if (line == null || line.last().lastIndex() < to.manifest().index()) {
       throw new ArchiveException(
           "the log up to index " + to.manifest().index() + " is not archived");
@@ -404,17 +425,20 @@ public final class RestorePlanner {
     if (pinned != null) {
       return pinned;
     }
-    List<StoredSnapshot> snapshots = store.list();
+    List<UnreadableSnapshot> unreadable = new ArrayList<>();
+    List<StoredSnapshot> snapshots = store.list("", unreadable::add);
+    unreadable.forEach(store::report);
+    cold.clear();
     List<Line> lines = new ArrayList<>();
     for (LogArchive.History each : archive.histories()) {
       if (wantedHistory == null
           || each.incarnation().toString().startsWith(wantedHistory)
           || each.toString().startsWith(wantedHistory)) {
-        Line line = line(each, snapshots);
-        if (line != null) {
-          lines.add(line);
-        }
+        addLine(each, snapshots, unreadable, lines);
       }
+    }
+    if (lines.isEmpty() && !cold.isEmpty()) {
+      throw cold.getFirst().failure();
     }
     if (lines.isEmpty()) {
       throw new ArchiveException(
@@ -422,21 +446,44 @@ public final class RestorePlanner {
               + store.description()
               + (wantedHistory == null ? "" : " of history " + wantedHistory));
     }
+    cold.forEach(ColdHistory::warn);
     return lines;
   }
 
-  private @Nullable Line line(LogArchive.History history, List<StoredSnapshot> snapshots)
+  private void addLine(
+      LogArchive.History history,
+      List<StoredSnapshot> snapshots,
+      List<UnreadableSnapshot> unreadable,
+      List<Line> lines)
       throws IOException {
     List<LogArchive.Place> places = archive.list(history.shard(), history.incarnation());
     if (places.isEmpty()) {
-      return null;
+      return;
     }
-    SegmentHead first = head(places.getFirst());
+    List<UnreadableSnapshot> lost =
+        unreadable.stream().filter(each -> each.belongsTo(history)).toList();
+    try {
+      lines.add(line(history, places, snapshots, lost));
+    } catch (StoreException e) {
+      if (e.fault() != StoreFault.COLD) {
+        throw e;
+      }
+      cold.add(new ColdHistory(history, places.getLast().modifiedMs(), e));
+    }
+  }
+
+  private Line line(
+      LogArchive.History history,
+      List<LogArchive.Place> places,
+      List<StoredSnapshot> snapshots,
+      List<UnreadableSnapshot> unreadable)
+      throws IOException {
+    long firstIndex = places.getFirst().firstIndex();
     List<StoredSnapshot> own =
         snapshots.stream()
             .filter(each -> each.manifest().shard().equals(history.shard()))
             .filter(each -> each.manifest().incarnation().equals(history.incarnation()))
-            .filter(each -> isContinued(each, first))
+            .filter(each -> firstIndex <= firstBehind(each))
             .sorted(Comparator.comparing(each -> each.manifest().index()))
             .toList();
     SegmentHead last = head(places.getLast());
@@ -447,7 +494,27 @@ public final class RestorePlanner {
     ArchiveClock clock =
         new ArchiveClock(
             new ArchivedTimes(archive, places, own, this::head), steps, last, occurrence);
-    return new Line(history, own, places, first, last, firstLogTime(places), clock);
+    boolean seeded =
+        own.stream().anyMatch(each -> each.manifest().index() < 0)
+            || unreadable.stream().anyMatch(UnreadableSnapshot::isSeed);
+    SegmentHead first = headUnlessCold(places.getFirst());
+    // A plan that relies on a cold first segment fails when it reads that.
+    boolean beganEmpty = !seeded && firstIndex <= 1 && (first == null || first.recordsBefore() == 0);
+    UnreadableSnapshot coldSnapshot =
+        unreadable.stream().filter(UnreadableSnapshot::cold).findFirst().orElse(null);
+    return new Line(
+        history, own, places, beganEmpty, last, firstLogTime(places), clock, coldSnapshot);
+  }
+
+  private @Nullable SegmentHead headUnlessCold(LogArchive.Place place) throws IOException {
+    try {
+      return head(place);
+    } catch (StoreException e) {
+      if (e.fault() != StoreFault.COLD) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   /** Each is a request to the store, and a search is followed by a plan over the same ones. */
@@ -460,20 +527,16 @@ public final class RestorePlanner {
     return known;
   }
 
-  /** Time of the first write that is archived; 0 if there is none. */
+  /** Time of the first archived write; 0 if there is none, and the least time if it is cold. */
   private long firstLogTime(List<LogArchive.Place> places) throws IOException {
     for (LogArchive.Place each : places) {
-      long firstLogTime = head(each).firstLogTime();
+      SegmentHead head = headUnlessCold(each);
+      long firstLogTime = head == null ? 1 : head.firstLogTime();
       if (firstLogTime > 0) {
         return firstLogTime;
       }
     }
     return 0;
-  }
-
-  /** Whether the archived log goes on where the snapshot ends, or later segments do. */
-  private static boolean isContinued(StoredSnapshot snapshot, SegmentHead first) {
-    return first.firstIndex() <= firstBehind(snapshot);
   }
 
   /** What a shard begins with stands before the first entry of any log, be that 0 or 1. */
@@ -513,9 +576,13 @@ public final class RestorePlanner {
           };
       base = before ? each : base;
     }
+    UnreadableSnapshot coldSnapshot = line.coldSnapshot();
+    if (base == null && !line.beganEmpty() && coldSnapshot != null) {
+      throw new ArchiveException(words + " needs an older snapshot: " + coldSnapshot.reason());
+    }
     long from =
         base == null || base.manifest().index() < 0
-            ? line.first().firstIndex()
+            ? line.firstIndex()
             : base.manifest().index() + 1;
     long toIndex = target instanceof RestoreTarget.Index index ? index.index() : Long.MAX_VALUE;
     long toLogTime = logTimeOf(target);

@@ -7,6 +7,7 @@ import io.engramdb.snapshot.objects.ObjectStore;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.StoreWarnings;
 import io.engramdb.snapshot.objects.StoredObject;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
 import io.engramdb.snapshot.objects.sealed.SealKey;
@@ -31,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -188,13 +189,20 @@ public final class SnapshotStore implements Closeable {
 
   /** Those whose path begins so. */
   public List<StoredSnapshot> list(String prefix) throws IOException {
-    return list(
-        prefix,
-        (path, reason) -> LOG.error("{} in {} is no snapshot: {}", path, description(), reason));
+    return list(prefix, this::report);
   }
 
-  /** As {@link #list(String)}; reports the path and the fault of each damaged manifest. */
-  public List<StoredSnapshot> list(String prefix, BiConsumer<String, String> damaged)
+  /** Logs that a listing has left a snapshot out. */
+  public void report(UnreadableSnapshot snapshot) {
+    if (snapshot.cold()) {
+      StoreWarnings.warn("a snapshot is left out: " + snapshot.reason());
+    } else {
+      LOG.error("{} in {} is no snapshot: {}", snapshot.path(), description(), snapshot.reason());
+    }
+  }
+
+  /** As {@link #list(String)}; reports each snapshot whose manifest is damaged or cold. */
+  public List<StoredSnapshot> list(String prefix, Consumer<UnreadableSnapshot> unreadable)
       throws IOException {
     List<StoredSnapshot> found = new ArrayList<>();
     for (String name : manifests(prefix)) {
@@ -202,11 +210,13 @@ public final class SnapshotStore implements Closeable {
       try {
         found.add(new StoredSnapshot(path, manifest(path)));
       } catch (StoreException e) {
-        if (e.fault() != StoreFault.NOT_FOUND) {
+        if (e.fault() == StoreFault.COLD) {
+          unreadable.accept(new UnreadableSnapshot(path, String.valueOf(e.getMessage()), true));
+        } else if (e.fault() != StoreFault.NOT_FOUND) {
           throw e;
         }
       } catch (DamagedManifestException e) {
-        damaged.accept(path, String.valueOf(e.getMessage()));
+        unreadable.accept(new UnreadableSnapshot(path, String.valueOf(e.getMessage()), false));
       }
     }
     SnapshotOrder.sortNewestFirst(found);
@@ -385,9 +395,14 @@ public final class SnapshotStore implements Closeable {
 
   /** Deletes a snapshot, the manifest first. */
   public void delete(StoredSnapshot snapshot) throws IOException {
-    objects.delete(snapshot.manifestName());
-    objects.delete(snapshot.rdb());
-    objects.delete(snapshot.path() + VERIFIED);
+    delete(snapshot.path());
+  }
+
+  /** The same by its path, for one whose manifest cannot be read. */
+  public void delete(String path) throws IOException {
+    objects.delete(path + MANIFEST);
+    objects.delete(path + RDB);
+    objects.delete(path + VERIFIED);
   }
 
   /**

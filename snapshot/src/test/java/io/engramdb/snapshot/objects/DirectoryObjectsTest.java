@@ -3,7 +3,10 @@ package io.engramdb.snapshot.objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +16,14 @@ class DirectoryObjectsTest extends ObjectStoreContract {
   @Override
   protected ObjectStore empty() {
     return new DirectoryObjects(directory.resolve("new/one"));
+  }
+
+  @Test
+  void aProbeLeavesNothingAndFindsAPlaceThatCannotBeWritten() throws IOException {
+    empty().probe();
+    assertEquals(List.of(), new DirectoryObjects(directory).children());
+    Files.createFile(directory.resolve("new"));
+    assertThrows(StoreException.class, () -> empty().probe());
   }
 
   @Test

@@ -156,6 +156,9 @@ final class ServeCommand implements Callable<Integer> {
     try {
       String store =
           backupStore == null ? null : StoreUrl.absolute(backupStore, Path.of("").toAbsolutePath());
+      if (store != null) {
+        StoreUrl.parse(store).requireFitForBackups();
+      }
       return new PlaneSettings(
           absolute,
           region,

@@ -133,6 +133,9 @@ public final class SpecCheck {
     matches(field, text, "\\P{Cntrl}+");
     try {
       StoreUrl url = StoreUrl.parse(text);
+      if (field.equals("backup")) {
+        url.requireFitForBackups();
+      }
       require(
           url.option(StoreUrl.KEY_FILE) == null,
           field + ": use access.keySecret instead of key-file");

@@ -7,6 +7,7 @@ import io.engramdb.node.command.ArchiveStatus;
 import io.engramdb.node.feed.CommittedLog;
 import io.engramdb.node.feed.LogCursor;
 import io.engramdb.node.shard.EffectCodec;
+import io.engramdb.snapshot.objects.HardLinks;
 import io.engramdb.snapshot.archive.ArchiveException;
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.archive.Segment;
@@ -481,7 +482,7 @@ public final class ArchiveFeed {
   private void bring(SnapshotStore store, SnapshotManifest base) throws IOException {
     Path link = directory.root().resolve("archive-" + UUID.randomUUID() + ".tmp");
     try {
-      Files.createLink(link, directory.file(base));
+      HardLinks.linkOrCopy(link, directory.file(base));
       StoredSnapshot stored =
           store.publishVerified(SnapshotSeries.AUTOMATIC, base, directory.content(link));
       LOG.info("the archive begins behind snapshot {}", stored.path());

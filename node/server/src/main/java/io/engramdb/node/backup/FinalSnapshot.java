@@ -7,6 +7,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.durability.DurableShard;
 import io.engramdb.node.shard.ShardQuestion;
 import io.engramdb.node.shard.ShardScheduler;
+import io.engramdb.snapshot.objects.HardLinks;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
@@ -84,7 +85,7 @@ public final class FinalSnapshot {
     // A second name: the node deletes its older snapshots whenever it likes.
     Path file = directory.root().resolve("final-" + UUID.randomUUID() + ".tmp");
     try (SnapshotStore store = stores.open(url)) {
-      Files.createLink(file, directory.file(newest));
+      HardLinks.linkOrCopy(file, directory.file(newest));
       StoredSnapshot stored =
           store.publishVerified(SnapshotSeries.MANUAL, newest, directory.content(file));
       LOG.info("snapshot {} is in {}, read back and equal", stored.path(), store.description());

@@ -4,6 +4,7 @@ import io.engramdb.node.backup.cut.CutStore;
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.command.SnapshotStoreStatus;
+import io.engramdb.snapshot.objects.HardLinks;
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.retention.RetentionPlan;
 import io.engramdb.snapshot.retention.SnapshotWindow;
@@ -312,7 +313,7 @@ public final class SnapshotDay implements CutStore.Series {
     Path file = directory.root().resolve("upload-" + UUID.randomUUID() + ".tmp");
     status = status.uploading(true);
     try {
-      Files.createLink(file, directory.file(own));
+      HardLinks.linkOrCopy(file, directory.file(own));
       StoredSnapshot stored =
           store.publishVerified(SnapshotSeries.AUTOMATIC, manifest, directory.content(file));
       status = status.stored(manifest.createdMs());

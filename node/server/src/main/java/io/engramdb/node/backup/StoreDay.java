@@ -53,6 +53,7 @@ public final class StoreDay implements AutoCloseable {
   private final UnaryOperator<Runnable> guard;
 
   private final long shiftMs;
+  private final @Nullable StoreProbe probe;
   private final @Nullable SnapshotDay day;
   private final @Nullable SnapshotWindow daily;
   private final ShardScheduler scheduler;
@@ -81,12 +82,13 @@ public final class StoreDay implements AutoCloseable {
     int days = (int) configuration.number("snapshot-retention-days");
     String store = configuration.text("snapshot-store");
     String window = configuration.text("snapshot-window");
-    if (store.isEmpty() || window.isEmpty() || days == 0) {
+    StoreUrl url = store.isEmpty() ? null : parsed("snapshot-store", () -> StoreUrl.parse(store));
+    probe = url == null ? null : new StoreProbe(stores, url);
+    if (url == null || window.isEmpty() || days == 0) {
       day = null;
       daily = null;
       return;
     }
-    StoreUrl url = parsed("snapshot-store", () -> StoreUrl.parse(store));
     SnapshotWindow daily = parsed("snapshot-window", () -> SnapshotWindow.parse(window));
     this.daily = daily;
     day =
@@ -153,6 +155,9 @@ public final class StoreDay implements AutoCloseable {
 
   public void start() {
     scheduler.execute(this::tickRounds);
+    if (probe != null) {
+      thread.scheduleWithFixedDelay(guard.apply(probe::tick), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
     SnapshotDay present = day;
     if (present != null) {
       thread.scheduleWithFixedDelay(
@@ -167,6 +172,9 @@ public final class StoreDay implements AutoCloseable {
     SnapshotStoreStatus own = day == null ? SnapshotStoreStatus.NONE : day.status();
     DailyCut rounds = cut;
     String failure = rounds == null ? "" : rounds.primary.failure();
+    if (failure.isEmpty() && own.lastError().isEmpty() && probe != null) {
+      failure = probe.failure();
+    }
     return failure.isEmpty() ? own : own.failed(failure);
   }
 

@@ -13,6 +13,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.engramdb.node.config.Configuration;
+import io.engramdb.snapshot.objects.StoreWarnings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Servers write plain text to the standard output, unless {@code logfile} names a file. The
  * command line (property {@code engram.tool}) says what it has to say itself, so only errors of
- * libraries appear, on the standard error.
+ * libraries and warnings about stores appear, on the standard error.
  */
 public final class LogOutput extends ContextAwareBase implements Configurator {
   /** Events that may wait for the console: from 80 percent on, those below WARN are dropped. */
@@ -63,6 +64,7 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
   private static void tool(LoggerContext context) {
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.ERROR);
+    context.getLogger(StoreWarnings.class).setLevel(Level.WARN);
     root.addAppender(console(context, "System.err", "%-5level %logger{0} - %msg%n"));
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.backup.StoreArchive;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.archive.LogArchive;
@@ -167,6 +168,19 @@ class StoreArchiveTest {
       Files.delete(blocked);
       assertEquals("+OK|", node.client.ask("ENGRAM ARCHIVE"));
       assertTrue(node.number("persistence", "archive_index") > written);
+    }
+  }
+
+  @Test
+  void aStoreThatTakesNoBackupsIsReportedFromTheStartUntilItIsMended() throws Exception {
+    Path blocked = Files.createFile(directory.resolve("blocked"));
+    try (LoneNode node =
+        new LoneNode(directory.resolve("node"), "--snapshot-store", "file:" + blocked + "/store")) {
+      Eventually.holds(
+          "the error", () -> node.client.ask("INFO persistence").contains("can't write to"));
+      Files.delete(blocked);
+      Eventually.holds(
+          "no error", () -> !node.client.ask("INFO persistence").contains("can't write to"));
     }
   }
 

@@ -145,6 +145,7 @@ final class BundleCommand implements Runnable {
     Map<String, String> directives = new TreeMap<>(stored.directives());
     unset.forEach(name -> directives.remove(canonical(name)));
     set.forEach((name, value) -> directives.put(canonical(name), value));
+    StoreTrial.requireFit(output.spec, snapshotStore);
     if (snapshotStore != null) {
       directives.put("snapshot-store", snapshotStore);
     }

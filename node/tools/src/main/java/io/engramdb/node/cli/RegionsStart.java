@@ -54,7 +54,7 @@ final class RegionsStart {
     Integer count = options.regions;
     boolean isNew = count != null && (!regions.exists() || regions.regions().isEmpty());
     if (count != null && isNew) {
-      regions.create(count, options.forNewCluster(), seed, output);
+      regions.create(count, options.forCreation(), seed, output);
     }
     try (DirectoryLock _ = regions.lock()) {
       List<LocalRegion> missing = count == null ? List.of() : regions.missing(count);

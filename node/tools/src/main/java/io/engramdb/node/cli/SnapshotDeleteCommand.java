@@ -4,6 +4,7 @@ import io.engramdb.snapshot.store.StoredSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,15 +33,18 @@ final class SnapshotDeleteCommand implements Callable<Integer> {
   public Integer call() throws CliException {
     return options.run(
         store -> {
-          List<StoredSnapshot> doomed =
-              store.list().stream().filter(each -> paths.contains(each.path())).toList();
-          for (StoredSnapshot each : doomed) {
-            output.progress("delete " + each.path());
+          List<String> unreadable = new ArrayList<>();
+          List<StoredSnapshot> readable = store.list("", each -> unreadable.add(each.path()));
+          List<String> names =
+              Stream.concat(readable.stream().map(StoredSnapshot::path), unreadable.stream())
+                  .filter(paths::contains)
+                  .toList();
+          for (String path : names) {
+            output.progress("delete " + path);
             if (!dryRun) {
-              store.delete(each);
+              store.delete(path);
             }
           }
-          List<String> names = doomed.stream().map(StoredSnapshot::path).toList();
           output.result(names, names.size() + (dryRun ? " to delete" : " deleted"));
           return ExitCode.OK;
         });

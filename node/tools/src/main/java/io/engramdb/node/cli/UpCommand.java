@@ -108,7 +108,7 @@ final class UpCommand implements Callable<Integer> {
       options.requireAgreement(directory.open(), cluster.settings());
       start.update(options::withChangeable);
     } else {
-      cluster.create(options.forNewCluster(), seed);
+      cluster.create(options.forCreation(), seed);
     }
     try {
       ClusterStart.Result result = start.start(limit, supervise);

@@ -265,10 +265,18 @@ final class UpOptions {
     try {
       ClusterSettings settings = check();
       SettingsCheck.creation(settings);
+      StoreTrial.requireFit(spec, settings.directives().get(ClusterSettings.SNAPSHOT_STORE));
       return withIdentity(settings);
     } catch (AdminException wrong) {
       throw usage(wrong.getMessage());
     }
+  }
+
+  /** As {@link #forNewCluster}, and warns if its store does not work. */
+  ClusterSettings forCreation() {
+    ClusterSettings settings = forNewCluster();
+    StoreTrial.warning(settings).ifPresent(spec.commandLine().getErr()::println);
+    return settings;
   }
 
   /** The directive's own default stays Redis 7.2, so that an upgrade changes no cluster. */

@@ -3,8 +3,10 @@ package io.engramdb.node.restore;
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
+import io.engramdb.snapshot.store.UnreadableSnapshot;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,8 @@ public final class HistoryChoice {
    * @throws IOException if there is none, or if several histories have one; it lists them
    */
   static StoredSnapshot newest(SnapshotStore store, String option) throws IOException {
-    List<StoredSnapshot> all = listWithIntactNewest(store, option);
+    List<UnreadableSnapshot> unreadable = new ArrayList<>();
+    List<StoredSnapshot> all = listWithIntactNewest(store, option, unreadable);
     if (all.isEmpty()) {
       throw new IOException("there is no snapshot in " + store.description());
     }
@@ -59,6 +62,7 @@ public final class HistoryChoice {
       oldest.put(each.history(), each);
     }
     if (newest.size() == 1) {
+      requireNoColdHistory(unreadable, all.getFirst(), option);
       return all.getFirst();
     }
     StringBuilder text = new StringBuilder(store.description());
@@ -81,17 +85,33 @@ public final class HistoryChoice {
   /** Lists the snapshots, but never lets an older one stand in for a damaged newest one. */
   static List<StoredSnapshot> listWithIntactNewest(SnapshotStore store, String option)
       throws IOException {
-    Map<String, String> damaged = new LinkedHashMap<>();
-    List<StoredSnapshot> all = store.list("", damaged::put);
-    for (Map.Entry<String, String> each : damaged.entrySet()) {
-      if (all.isEmpty() || sortKey(each.getKey()).compareTo(sortKey(all.getFirst().path())) > 0) {
+    return listWithIntactNewest(store, option, new ArrayList<>());
+  }
+
+  private static List<StoredSnapshot> listWithIntactNewest(
+      SnapshotStore store, String option, List<UnreadableSnapshot> unreadable) throws IOException {
+    List<StoredSnapshot> all = store.list("", unreadable::add);
+    for (UnreadableSnapshot each : unreadable) {
+      if (all.isEmpty() || sortKey(each.path()).compareTo(sortKey(all.getFirst().path())) > 0) {
         String older = all.isEmpty() ? "" : "; an older one is: " + option + all.getFirst().path();
         throw new IOException(
             "snapshot %s in %s can't be read: %s%s"
-                .formatted(each.getKey(), store.description(), each.getValue(), older));
+                .formatted(each.path(), store.description(), each.reason(), older));
       }
     }
     return all;
+  }
+
+  /** A history counts although its snapshots are cold: it may be that of the lost cluster. */
+  private static void requireNoColdHistory(
+      List<UnreadableSnapshot> unreadable, StoredSnapshot newest, String option) throws IOException {
+    for (UnreadableSnapshot each : unreadable.reversed()) {
+      if (each.cold() && !each.belongsTo(newest.history())) {
+        throw new IOException(
+            "the store also has a snapshot of another history: %s%nChoose that, or else: %s%s"
+                .formatted(each.reason(), option, newest.path()));
+      }
+    }
   }
 
   /** The last part of a path starts with the time or the log position; a seed precedes both. */

@@ -39,7 +39,7 @@ final class SnapshotSets {
     List<StoredSnapshot> snapshots = new ArrayList<>();
     long removedMs = NOT_REMOVED;
     for (SnapshotStore store : places) {
-      for (StoredSnapshot each : store.list("", (_, _) -> {})) {
+      for (StoredSnapshot each : store.list("", _ -> {})) {
         if (stores.putIfAbsent(each, store) == null) {
           snapshots.add(each);
         }

@@ -72,6 +72,11 @@ final class StoreAsOf implements ObjectStore {
   }
 
   @Override
+  public void probe() throws IOException {
+    throw readOnly();
+  }
+
+  @Override
   public PutReport put(String name, Content content, boolean onlyNew) throws IOException {
     throw readOnly();
   }

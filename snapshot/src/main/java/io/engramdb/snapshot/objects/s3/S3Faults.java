@@ -22,6 +22,10 @@ final class S3Faults {
   private static final int NOT_IMPLEMENTED = 501;
   private static final int SERVICE_UNAVAILABLE = 503;
 
+  private static final String THAW =
+      "it is in a cold storage class such as Glacier (403 InvalidObjectState), and must be thawed"
+          + " first with aws s3api restore-object";
+
   private S3Faults() {}
 
   /** A failure of the service or on the way to it; {@code what} says what was tried. */
@@ -32,6 +36,9 @@ final class S3Faults {
       String why =
           String.format("%s (%d %s)", text == null ? "" : text, said.statusCode(), code).strip();
       StoreFault fault = kind(said.statusCode(), String.valueOf(code));
+      if (fault == StoreFault.COLD) {
+        return new StoreException(fault, what + ": " + THAW, failure);
+      }
       boolean rejectsChecksum = fault != StoreFault.DAMAGED && why.contains("x-amz-checksum");
       String hint = rejectsChecksum ? "; add the option checksum=none to the address" : "";
       return new StoreException(fault, what + ": " + why + hint, failure);
@@ -59,7 +66,8 @@ final class S3Faults {
 
   private static StoreFault kind(int status, String code) {
     return switch (status) {
-      case UNAUTHORIZED, FORBIDDEN -> StoreFault.DENIED;
+      case UNAUTHORIZED, FORBIDDEN ->
+ code.equals("InvalidObjectState") ? StoreFault.COLD : StoreFault.DENIED;
       case NOT_FOUND -> StoreFault.NOT_FOUND;
       case PRECONDITION_FAILED -> StoreFault.EXISTS;
       case TOO_MANY_REQUESTS, SERVICE_UNAVAILABLE -> StoreFault.SLOW;

@@ -1,5 +1,7 @@
 package io.engramdb.snapshot.objects.s3;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.engramdb.snapshot.objects.Content;
 import io.engramdb.snapshot.objects.ObjectNames;
 import io.engramdb.snapshot.objects.ObjectStore;
@@ -7,11 +9,13 @@ import io.engramdb.snapshot.objects.PutReport;
 import io.engramdb.snapshot.objects.StoreException;
 import io.engramdb.snapshot.objects.StoreFault;
 import io.engramdb.snapshot.objects.StoreUrl;
+import io.engramdb.snapshot.objects.StoreWarnings;
 import io.engramdb.snapshot.objects.StoredObject;
 import io.engramdb.snapshot.objects.UnfinishedUpload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -22,6 +26,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.DeleteObjectResponse;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
@@ -79,6 +84,11 @@ public final class S3Objects implements ObjectStore {
   }
 
   @Override
+  public void probe() throws IOException {
+    BucketProbe.run(this);
+  }
+
+  @Override
   public PutReport put(String name, Content content, boolean onlyNew) throws IOException {
     ObjectNames.valid(name);
     if (content.sizeBytes() > settings.partSizeBytes()) {
@@ -98,7 +108,7 @@ public final class S3Objects implements ObjectStore {
     return new PutReport(1, 0);
   }
 
-  private void putWhole(String name, byte[] bytes, boolean onlyNew) throws StoreException {
+  void putWhole(String name, byte[] bytes, boolean onlyNew) throws StoreException {
     PutObjectRequest.Builder request =
         PutObjectRequest.builder()
             .bucket(settings.bucket())
@@ -149,8 +159,9 @@ public final class S3Objects implements ObjectStore {
   }
 
   /** Lists to the end or fails. Some services truncate a page without giving a token. */
-  private void scan(String prefix, String after, Visitor to) throws IOException {
+  void scan(String prefix, String after, Visitor to) throws IOException {
     String token = null;
+    String lastName = "";
     String lastKey = after.isEmpty() ? null : settings.prefix() + after;
     while (true) {
       // Where a page begins stands in its token; some services refuse to be told twice.
@@ -166,6 +177,8 @@ public final class S3Objects implements ObjectStore {
       for (S3Object each : page.contents()) {
         lastKey = each.key();
         String name = lastKey.substring(settings.prefix().length());
+        requireOrder(lastName, name);
+        lastName = name;
         if (name.compareTo(after) > 0
             && !to.visit(new StoredObject(name, each.size(), each.lastModified().toEpochMilli()))) {
           return;
@@ -182,6 +195,21 @@ public final class S3Objects implements ObjectStore {
             what("list", prefix) + ": the service truncates the listing and does not continue it");
       }
     }
+  }
+
+  /** Compares only within a folder, because some services sort folders without their slash. */
+  private void requireOrder(String earlier, String later) throws StoreException {
+    if (earlier.compareTo(later) > 0 && isSibling(earlier, later) && Arrays.compareUnsigned(earlier.getBytes(UTF_8), later.getBytes(UTF_8)) > 0) {
+      throw new StoreException(
+          StoreFault.REFUSED,
+          "%s lists %s before %s, but backups need sorted listings, which directory buckets lack"
+              .formatted(description(), earlier, later));
+    }
+  }
+
+  private static boolean isSibling(String one, String other) {
+    int folder = one.lastIndexOf('/') + 1;
+    return folder == other.lastIndexOf('/') + 1 && one.regionMatches(0, other, 0, folder);
   }
 
   private void requireBounded(int count) throws StoreException {
@@ -247,11 +275,22 @@ public final class S3Objects implements ObjectStore {
 
   @Override
   public void delete(String name) throws IOException {
-    ObjectNames.valid(name);
-    asked(
-        "delete",
-        name,
-        () -> client.deleteObject(r -> r.bucket(settings.bucket()).key(settings.prefix() + name)));
+    remove(ObjectNames.valid(name));
+  }
+
+  void remove(String name) throws StoreException {
+    DeleteObjectResponse response =
+        asked(
+            "delete",
+            name,
+            () -> client.deleteObject(r -> r.bucket(settings.bucket()).key(settings.prefix() + name)));
+    if (Boolean.TRUE.equals(response.deleteMarker())) {
+      StoreWarnings.warn(
+          "the bucket "
+              + settings.bucket()
+              + " keeps versions: deleted backups stay, and are billed, until a lifecycle rule"
+              + " NoncurrentVersionExpiration removes them");
+    }
   }
 
   @Override

@@ -54,6 +54,11 @@ public final class SealedObjects implements ObjectStore {
   }
 
   @Override
+  public void probe() throws IOException {
+    store.probe();
+  }
+
+  @Override
   public PutReport put(String name, Content content, boolean onlyNew) throws IOException {
     SealKey key = currentKey();
     PutReport report = store.put(name, new SealedContent(name, content, key), onlyNew);

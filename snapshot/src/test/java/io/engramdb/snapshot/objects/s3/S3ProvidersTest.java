@@ -36,10 +36,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.services.s3.DelegatingS3Client;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsRequest;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -58,7 +63,10 @@ class S3ProvidersTest {
     STUCK_LISTING,
     IGNORES_CONDITION,
     REJECTS_CONDITION,
-    NO_UPLOAD_LISTING
+    NO_UPLOAD_LISTING,
+    UNSORTED_LISTING,
+    GLACIER,
+    READ_ONLY
   }
 
   private final String prefix = UUID.randomUUID() + "/my exports";
@@ -75,6 +83,10 @@ class S3ProvidersTest {
 
     @Override
     public ListObjectsV2Response listObjectsV2(ListObjectsV2Request request) {
+      if (quirk == Quirk.UNSORTED_LISTING) {
+        ListObjectsV2Response page = super.listObjectsV2(request);
+        return page.copy(reversed -> reversed.contents(page.contents().reversed()));
+      }
       if (quirk != Quirk.NO_TOKEN && quirk != Quirk.STUCK_LISTING) {
         return super.listObjectsV2(request);
       }
@@ -85,12 +97,26 @@ class S3ProvidersTest {
 
     @Override
     public PutObjectResponse putObject(PutObjectRequest request, RequestBody body) {
+      if (quirk == Quirk.READ_ONLY) {
+        throw S3Exception.builder().statusCode(403).build();
+      }
       if (quirk == Quirk.REJECTS_CONDITION && request.ifNoneMatch() != null) {
         throw S3Exception.builder().statusCode(400).build();
       }
       return super.putObject(
           quirk == Quirk.IGNORES_CONDITION ? request.copy(r -> r.ifNoneMatch(null)) : request,
           body);
+    }
+
+    @Override
+    public <T> T getObject(GetObjectRequest request, ResponseTransformer<GetObjectResponse, T> to) {
+      if (quirk == Quirk.GLACIER) {
+        throw S3Exception.builder()
+            .statusCode(403)
+            .awsErrorDetails(AwsErrorDetails.builder().errorCode("InvalidObjectState").build())
+            .build();
+      }
+      return super.getObject(request, to);
     }
 
     @Override
@@ -155,6 +181,24 @@ class S3ProvidersTest {
                 .fault());
         assertArrayEquals(new byte[] {1}, read(store, name));
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UNSORTED_LISTING, REFUSED, need sorted listings",
+    "GLACIER, COLD, must be thawed",
+    "READ_ONLY, DENIED, probe-"
+  })
+  void aProbeFindsWhatWouldFailABackup(String quirk, StoreFault fault, String reason)
+      throws Exception {
+    try (S3Objects store = store(Quirk.valueOf(quirk));
+        S3Objects sound = store(Quirk.NONE)) {
+      StoreException failure = assertThrows(StoreException.class, store::probe);
+      assertEquals(fault, failure.fault());
+      assertTrue(failure.toString().contains(reason), failure::toString);
+      sound.probe();
+      assertEquals(List.of(), sound.children());
     }
   }
 

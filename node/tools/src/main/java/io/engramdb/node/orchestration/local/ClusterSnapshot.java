@@ -5,6 +5,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.restore.HistoryChoice;
+import io.engramdb.snapshot.objects.HardLinks;
 import io.engramdb.snapshot.objects.DirectoryObjects;
 import io.engramdb.snapshot.objects.sealed.FileCipher;
 import io.engramdb.snapshot.objects.sealed.KeyRing;
@@ -76,7 +77,7 @@ record ClusterSnapshot(ClusterDirectory files, ClusterSettings settings, Cluster
     Path link = directory().resolve(UUID.randomUUID() + ".tmp");
     try (SnapshotStore local = new SnapshotStore(new DirectoryObjects(directory()))) {
       StoredSnapshot newest = HistoryChoice.findInAnyHistory(local, null);
-      Files.createLink(link, directory().resolve(newest.path() + ".rdb"));
+      HardLinks.linkOrCopy(link, directory().resolve(newest.path() + ".rdb"));
       return store.publish(
           SnapshotSeries.MANUAL, newest.manifest(), FileCipher.content(link, keys));
     } finally {
