@@ -58,7 +58,7 @@ class NetworkDiskScenario {
         RespClient client = cluster.connectPrimary()) {
       client.call("SET", "key", "in the snapshot").orFail();
       List<String> command = List.of(Settings.launcher().toString(), "snapshot", "create", "--dir", cluster.directory().toString(), store);
-      String warnings = Command.run(Cluster.CLI_LIMIT, options.environment(), command).orFail().err();
+      String warnings = Command.run(Cluster.CLI_LIMIT, null, options.environment(), command).orFail().err();
       assertTrue(warnings.contains("has no hard links"), warnings);
       client.call("APPEND", "key", ", and in the archive").orFail();
       client.call("ENGRAM", "ARCHIVE").orFail();

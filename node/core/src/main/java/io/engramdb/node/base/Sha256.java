@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import org.jspecify.annotations.NullMarked;
 
-/** SHA-256 of UTF-8 text. */
+/** SHA-256, which every JDK has. Text is hashed as UTF-8. */
 @NullMarked
 public final class Sha256 {
   private static final int ID_DIGITS = 40;
@@ -14,10 +14,12 @@ public final class Sha256 {
   private Sha256() {}
 
   public static String hex(String text) {
+    return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  public static MessageDigest newDigest() {
     try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException(impossible);
     }

@@ -1,12 +1,12 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.Sha256;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState.Queued;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -75,7 +75,7 @@ public record OnceRequest(List<Queued> queue, int database, String digest) {
    * each word after its length. Numbers have four bytes, and names are in lower case.
    */
   private static String digestOf(List<Queued> commands) {
-    MessageDigest hash = sha256();
+    MessageDigest hash = Sha256.newDigest();
     ByteBuffer number = ByteBuffer.allocate(Integer.BYTES);
     for (Queued command : commands) {
       Args args = command.args();
@@ -95,14 +95,6 @@ public record OnceRequest(List<Queued> queue, int database, String digest) {
       }
     }
     return HexFormat.of().formatHex(hash.digest(), 0, DIGEST_BYTES);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   /** The ONCE itself. */

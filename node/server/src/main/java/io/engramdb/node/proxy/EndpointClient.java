@@ -33,10 +33,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   /** Memory beyond this is requested from the budget. */
   private static final int SMALL_BYTES = 8 << 10;
 
-  /** These replace SMALL_BYTES and OUTPUT_BYTES in a sidecar whose memory is short. */
-  private static final int SIDECAR_SMALL_BYTES = 512;
-
-  private static final int SIDECAR_OUTPUT_BYTES = 8 << 10;
+  /** Replaces OUTPUT_BYTES while the {@link MemoryPolicy} finds replies scarce. */
+  private static final int LEAST_OUTPUT_BYTES = 8 << 10;
 
   /** A request that waits longer than this is not just waiting for a new link. */
   private static final long CONNECT_MS = 100;
@@ -91,7 +89,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     planner = new Planner(endpoint, mirror);
     order =
         new ReplyOrder(
-            connection, endpoint.pages(), this::fits, endpoint.memory::streamsAllReplies);
+            connection, endpoint.pages(), this::fits, endpoint.memory.policy::areRepliesScarce);
     memory = endpoint.memory.open(connection, this::dropReplies, this::disconnect);
     queues = endpoint.memory.queues;
     spanWait = new SpanWait(endpoint, planner);
@@ -294,7 +292,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private boolean isLargeRequest(long bytes) {
     return bytes > SMALL_BYTES
-        || (gate != null && bytes > SIDECAR_SMALL_BYTES && endpoint.memory.areRequestsScarce());
+        || (bytes > endpoint.memory.policy.scarceRequestBytes() && endpoint.memory.areRequestsScarce());
   }
 
   private Verdict askForTurn() {
@@ -331,10 +329,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   private void account() {
-    SidecarMemory sidecar = endpoint.memory.sidecar;
-    if (sidecar != null) {
-      memory.updateSocketHeap(sidecar.socketBytes(dispatcher.backends.all.size()));
-    }
+    memory.updateSocketHeap(endpoint.memory.policy.socketBytes(dispatcher.backends.all.size()));
     memory.update(
         order.requestBytes(),
         order.bufferedBytes(),
@@ -509,11 +504,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private boolean isSlowReader() {
     long bytes = connection.unsentBytes() - connection.outputAllowanceBytes();
-    SidecarMemory sidecar = endpoint.memory.sidecar;
-    if (sidecar != null
-        && bytes > SIDECAR_OUTPUT_BYTES
-        && bytes <= OUTPUT_BYTES
-        && sidecar.areRepliesScarce()) {
+    if (bytes > LEAST_OUTPUT_BYTES && bytes <= OUTPUT_BYTES && endpoint.memory.policy.areRepliesScarce()) {
       // The socket reports no progress below its own, higher limit.
       endpoint.retrySoon(this);
       return true;

@@ -25,8 +25,7 @@ interface EndpointHost {
 
   MemoryBudget budget();
 
-  /** Null on a node. */
-  @Nullable SidecarMemory sidecarMemory();
+  MemoryPolicy memoryPolicy();
 
   NodeMetrics metrics();
 

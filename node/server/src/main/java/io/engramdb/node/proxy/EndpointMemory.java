@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +28,7 @@ final class EndpointMemory {
 
   final MemoryQueues queues;
   final MemoryBudget budget;
-
-  /** Null on a node. */
-  final @Nullable SidecarMemory sidecar;
+  final MemoryPolicy policy;
 
   private final NodeMetrics metrics;
   private final Set<Share> shares = new HashSet<>();
@@ -77,7 +74,7 @@ final class EndpointMemory {
 
     /** Counts as data, so that waiting requests get only half of the memory that is left. */
     void updateSocketHeap(long bytes) {
-      if (!closed) {
+      if (!closed && bytes != socketHeap) {
         budget.charge(Use.DATA, bytes - socketHeap);
         socketHeap = bytes;
       }
@@ -93,13 +90,13 @@ final class EndpointMemory {
 
   EndpointMemory(
       MemoryBudget budget,
-      @Nullable SidecarMemory sidecar,
+      MemoryPolicy policy,
       NodeMetrics metrics,
       LongSupplier clock,
       LongSupplier timeoutMs) {
     queues = new MemoryQueues(budget, clock, timeoutMs);
     this.budget = budget;
-    this.sidecar = sidecar;
+    this.policy = policy;
     this.metrics = metrics;
     budget.track(Use.REQUESTS, queues::requestBytes);
     budget.track(Use.REPLIES, queues::replyBytes);
@@ -123,11 +120,6 @@ final class EndpointMemory {
     return areRequestsScarce() ? SCARCE_WINDOW_BYTES : WINDOW_BYTES;
   }
 
-  /** A sidecar cannot collect a reply of 64 KiB for each of its clients. */
-  boolean streamsAllReplies() {
-    return sidecar != null && sidecar.areRepliesScarce();
-  }
-
   boolean areRequestsScarce() {
     return queues.requestBytes() > budget.overdraftBytes();
   }
@@ -143,12 +135,6 @@ final class EndpointMemory {
     }
   }
 
-  private long modestBytes() {
-    return sidecar == null
-        ? MODEST_BYTES
-        : Math.min(MODEST_BYTES, sidecar.shareBytes(shares.size()));
-  }
-
   void enforce() {
     if (uncheckedBytes < CHECK_BYTES) {
       return;
@@ -158,7 +144,7 @@ final class EndpointMemory {
         || budget.usedBytes(Use.SOCKETS) > budget.socketLimitBytes()) {
       Share largest =
           shares.stream().max(Comparator.comparingLong(share -> share.total)).orElse(null);
-      if (largest == null || largest.total < modestBytes()) {
+      if (largest == null || largest.total < Math.min(MODEST_BYTES, policy.shareBytes())) {
         return;
       }
       // This also counts the client anew, whose socket may have drained meanwhile.

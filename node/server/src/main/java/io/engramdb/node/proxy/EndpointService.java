@@ -102,7 +102,7 @@ public final class EndpointService implements SessionFactory {
     MemoryBudget budget = host.budget();
     memory =
         new EndpointMemory(
-            budget, host.sidecarMemory(), host.metrics(), this::nowMs, host::timeoutMs);
+            budget, host.memoryPolicy(), host.metrics(), this::nowMs, host::timeoutMs);
     scripts = new ScriptTexts(budget.queueLimitBytes(SCRIPT_BYTES));
     budget.track(Use.CLIENTS, scripts::heapBytes);
     scriptReach = new ScriptReach(this);
@@ -135,9 +135,7 @@ public final class EndpointService implements SessionFactory {
 
   @Override
   public int readShareBytes() {
-    return memory.sidecar == null
-        ? SessionFactory.super.readShareBytes()
-        : memory.sidecar.readBytes(clients.size());
+    return memory.policy.readBytes();
   }
 
   private void tick() {

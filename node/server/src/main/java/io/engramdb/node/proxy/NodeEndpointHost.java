@@ -66,8 +66,8 @@ record NodeEndpointHost(
   }
 
   @Override
-  public @Nullable SidecarMemory sidecarMemory() {
-    return null;
+  public MemoryPolicy memoryPolicy() {
+    return MemoryPolicy.NODE;
   }
 
   @Override

@@ -174,7 +174,7 @@ public final class SidecarHost implements EndpointHost {
   }
 
   @Override
-  public SidecarMemory sidecarMemory() {
+  public SidecarMemory memoryPolicy() {
     return parts.memory();
   }
 

@@ -1,20 +1,22 @@
 package io.engramdb.node.proxy;
 
 import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.metrics.NodeMetrics;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a connection may take in {@code engram endpoint}. A node sets aside memory for the sockets
- * and small buffers of its clients. In this small heap they are most of what there is.
+ * What a connection may take in {@code engram endpoint}. In this small heap, the sockets and small
+ * buffers of clients are most of what there is.
  */
 @NullMarked
-public record SidecarMemory(MemoryBudget budget, boolean clientTls, boolean clusterTls) {
+public record SidecarMemory(MemoryBudget budget, NodeMetrics metrics, boolean clientTls, boolean clusterTls) implements MemoryPolicy {
   private static final int SOCKET_BYTES = 4 << 10;
   private static final int TLS_BYTES = 12 << 10;
+  private static final int SCARCE_REQUEST_BYTES = 512;
   private static final int MAX_DEFAULT_CLIENTS = 10_000;
 
-  /** The heap of a client's socket and its links. */
-  long socketBytes(int links) {
+  @Override
+  public long socketBytes(int links) {
     return SOCKET_BYTES
         + (clientTls ? TLS_BYTES : 0)
         + (long) links * (SOCKET_BYTES + (clusterTls ? TLS_BYTES : 0));
@@ -27,18 +29,28 @@ public record SidecarMemory(MemoryBudget budget, boolean clientTls, boolean clus
   }
 
   /** One such read from each client takes an eighth of the memory. */
-  public int readBytes(long clients) {
-    return Math.clamp(budget.capacityBytes() / 8 / Math.max(1, clients), 0, Integer.MAX_VALUE);
+  @Override
+  public int readBytes() {
+    return Math.clamp(budget.capacityBytes() / 8 / clients(), 0, Integer.MAX_VALUE);
   }
 
-  /** Whether replies take so much that the rest should stay on the primaries. */
+  @Override
+  public int scarceRequestBytes() {
+    return SCARCE_REQUEST_BYTES;
+  }
+
+  @Override
   public boolean areRepliesScarce() {
     return budget.usedBytes(MemoryBudget.Use.SOCKETS) + budget.usedBytes(MemoryBudget.Use.REPLIES)
         > budget.socketLimitBytes() / 3;
   }
 
-  /** If no client holds more than this, the budget is not exceeded. */
-  long shareBytes(int clients) {
-    return Math.min(budget.capacityBytes() / 2, budget.socketLimitBytes()) / Math.max(1, clients);
+  @Override
+  public long shareBytes() {
+    return Math.min(budget.capacityBytes() / 2, budget.socketLimitBytes()) / clients();
+  }
+
+  private long clients() {
+    return Math.max(1, metrics.connectedClients);
   }
 }

@@ -72,11 +72,11 @@ public final class SidecarRuntime implements AutoCloseable {
     MemoryBudget budget = new MemoryBudget(heapBytes / 8 * 7);
     NodeMetrics metrics = new NodeMetrics();
     ReplyPages replyPages = new ReplyPages(new CommandMemory(budget));
-    SidecarMemory memory = new SidecarMemory(budget, tls != null, clusterTls != null);
+    SidecarMemory memory = new SidecarMemory(budget, metrics, tls != null, clusterTls != null);
     server = newServer(settings, memory, metrics);
     EventLoop loop = threads.loop().next();
     LinkDialer dialer = new LinkDialer(server, loop, replyPages, linkTls, MemberNames::resolve);
-    dialer.limitReads(memory::areRepliesScarce, () -> memory.readBytes(metrics.connectedClients));
+    dialer.limitReads(memory::areRepliesScarce, memory::readBytes);
     SidecarHost.Parts parts =
         new SidecarHost.Parts(
             threads.scheduler(), server, dialer, replyPages, memory, metrics, settings.seeds());
