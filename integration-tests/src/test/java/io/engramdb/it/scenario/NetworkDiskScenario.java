@@ -57,8 +57,16 @@ class NetworkDiskScenario {
     try (Cluster cluster = Cluster.start(options.withStore(store));
         RespClient client = cluster.connectPrimary()) {
       client.call("SET", "key", "in the snapshot").orFail();
-      List<String> command = List.of(Settings.launcher().toString(), "snapshot", "create", "--dir", cluster.directory().toString(), store);
-      String warnings = Command.run(Cluster.CLI_LIMIT, null, options.environment(), command).orFail().err();
+      List<String> command =
+          List.of(
+              Settings.launcher().toString(),
+              "snapshot",
+              "create",
+              "--dir",
+              cluster.directory().toString(),
+              store);
+      String warnings =
+          Command.run(Cluster.CLI_LIMIT, null, options.environment(), command).orFail().err();
       assertTrue(warnings.contains("has no hard links"), warnings);
       client.call("APPEND", "key", ", and in the archive").orFail();
       client.call("ENGRAM", "ARCHIVE").orFail();

@@ -172,7 +172,8 @@ public record StoreUrl(String scheme, String place, String prefix, Map<String, S
   public void requireFitForBackups() {
     require(
         !scheme.equals(S3) || !(place.endsWith("--x-s3") || place.endsWith("--xa-s3")),
-        place + " is a directory bucket, whose listings have no order; use a general purpose bucket");
+        place
+            + " is a directory bucket, whose listings have no order; use a general purpose bucket");
     String storageClass = options.getOrDefault("storage-class", "");
     require(
         !storageClass.matches("GLACIER|DEEP_ARCHIVE"),

@@ -75,8 +75,8 @@
  *
  * The names of types 29 and 31 are the length 0 and a listpack, or the length 1 and n × string.
  *
- * <p>Packed blobs are strings, so they may be compressed. A module's items are a length each: 0 end, 1
- * and 2 a length, 3 and 4 four and eight bytes, 5 a string.
+ * <p>Packed blobs are strings, so they may be compressed. A module's items are a length each: 0
+ * end, 1 and 2 a length, 3 and 4 four and eight bytes, 5 a string.
  *
  * <h2>Streams</h2>
  *

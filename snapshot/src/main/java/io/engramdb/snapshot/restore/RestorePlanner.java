@@ -237,9 +237,11 @@ public final class RestorePlanner {
     boolean mayBeginEarlier = line.coldSnapshot() != null;
     return switch (target) {
       case RestoreTarget.Time time ->
-          (mayBeginEarlier || line.beginsLogTime() <= time.ms()) && time.ms() <= line.last().coveredLogTime();
+          (mayBeginEarlier || line.beginsLogTime() <= time.ms())
+              && time.ms() <= line.last().coveredLogTime();
       case RestoreTarget.Index index ->
-          (mayBeginEarlier || line.beginsAt() <= index.index()) && index.index() <= line.last().lastIndex();
+          (mayBeginEarlier || line.beginsAt() <= index.index())
+              && index.index() <= line.last().lastIndex();
       case RestoreTarget.Newest newest -> mayBeginEarlier || line.beginsAt() < Long.MAX_VALUE;
     };
   }
@@ -499,7 +501,8 @@ public final class RestorePlanner {
             || unreadable.stream().anyMatch(UnreadableSnapshot::isSeed);
     SegmentHead first = headUnlessCold(places.getFirst());
     // A plan that relies on a cold first segment fails when it reads that.
-    boolean beganEmpty = !seeded && firstIndex <= 1 && (first == null || first.recordsBefore() == 0);
+    boolean beganEmpty =
+        !seeded && firstIndex <= 1 && (first == null || first.recordsBefore() == 0);
     UnreadableSnapshot coldSnapshot =
         unreadable.stream().filter(UnreadableSnapshot::cold).findFirst().orElse(null);
     return new Line(

@@ -82,7 +82,8 @@ class HashTemplatesTest {
   void templatesShareTheLimitOfOneString() {
     byte[] file = withTemplate().raw(242).length(1).length(1).string("third").end();
     RdbLimits limits = RdbLimits.DEFAULT.withStringSizeBytes(100);
-    assertEquals(RdbFault.LIMIT, assertThrows(RdbException.class, () -> read(file, limits)).fault());
+    assertEquals(
+        RdbFault.LIMIT, assertThrows(RdbException.class, () -> read(file, limits)).fault());
   }
 
   @Test

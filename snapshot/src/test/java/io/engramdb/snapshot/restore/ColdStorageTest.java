@@ -65,7 +65,8 @@ class ColdStorageTest {
 
   /** Stores a segment with one write at the start of a day, which it covers. Returns its name. */
   private String archive(UUID history, long index, int day) throws IOException {
-    SegmentBuilder builder = SegmentBuilder.behind(SHARD, history, index, index - 1, 0, index - 1, 0);
+    SegmentBuilder builder =
+        SegmentBuilder.behind(SHARD, history, index, index - 1, 0, index - 1, 0);
     builder.data((byte) 1, 1, index, day * DAY_MS, 0, new byte[1]);
     builder.covered((day + 1) * DAY_MS - 1);
     Segment segment = builder.end(index);

@@ -3,10 +3,10 @@ package io.engramdb.node.bloom;
 import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

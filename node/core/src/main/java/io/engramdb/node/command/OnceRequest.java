@@ -1,8 +1,8 @@
 package io.engramdb.node.command;
 
-import io.engramdb.node.base.Sha256;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.engramdb.node.base.Sha256;
 import io.engramdb.node.command.Routing.Policy;
 import io.engramdb.node.command.TransactionState.Queued;
 import java.nio.ByteBuffer;

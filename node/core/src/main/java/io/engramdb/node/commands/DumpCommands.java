@@ -259,7 +259,12 @@ final class DumpCommands implements CommandFamily {
   }
 
   private static void record(
-      ExecutionContext cx, Args args, byte @Nullable [] olderPayload, long expireAtMs, Options options, @Nullable Entry replaced) {
+      ExecutionContext cx,
+      Args args,
+      byte @Nullable [] olderPayload,
+      long expireAtMs,
+      Options options,
+      @Nullable Entry replaced) {
     boolean expires = expireAtMs != Entry.NO_EXPIRY;
     boolean idle = options.idleSeconds != Options.NONE;
     boolean counted = options.frequency != Options.NONE;

@@ -1,8 +1,8 @@
 package io.engramdb.node.json;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.value.ModuleInput;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import java.io.IOException;
 
 /**

@@ -1,11 +1,11 @@
 package io.engramdb.node.rdb;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModuleData.Item;
 import io.engramdb.snapshot.rdb.ModuleFeed;

@@ -49,8 +49,8 @@ public final class ValueDump {
     public @Nullable String moduleReason() {
       return getCause() instanceof RdbException e
               && (e.fault() == RdbFault.MODULE
- || e.fault() == RdbFault.MODULE_VALUE
- || e.fault() == RdbFault.UNSUPPORTED_VALUE)
+                  || e.fault() == RdbFault.MODULE_VALUE
+                  || e.fault() == RdbFault.UNSUPPORTED_VALUE)
           ? e.reason()
           : null;
     }

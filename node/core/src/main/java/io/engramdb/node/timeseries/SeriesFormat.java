@@ -1,9 +1,9 @@
 package io.engramdb.node.timeseries;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +113,8 @@ final class SeriesFormat {
   /** Reads all that precedes the chunks, and returns a series without samples. */
   static Series readHeader(ModuleInput in, int version) throws IOException {
     if (version < OLDEST || version > WITH_NAN) {
-      throw new UnknownEncodingException("only the encodings 5 to 9 of RedisTimeSeries are supported");
+      throw new UnknownEncodingException(
+          "only the encodings 5 to 9 of RedisTimeSeries are supported");
     }
     byte[] key = in.readString();
     long retention = in.readLong();

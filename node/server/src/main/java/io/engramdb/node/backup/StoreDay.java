@@ -156,7 +156,8 @@ public final class StoreDay implements AutoCloseable {
   public void start() {
     scheduler.execute(this::tickRounds);
     if (probe != null) {
-      thread.scheduleWithFixedDelay(guard.apply(probe::tick), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+      thread.scheduleWithFixedDelay(
+          guard.apply(probe::tick), 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
     SnapshotDay present = day;
     if (present != null) {

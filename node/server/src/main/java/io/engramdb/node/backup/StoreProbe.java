@@ -9,7 +9,9 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tries a member's store from its start until that works, so that no backup is the first to fail. */
+/**
+ * Tries a member's store from its start until that works, so that no backup is the first to fail.
+ */
 @NullMarked
 final class StoreProbe {
   private static final Logger LOG = LoggerFactory.getLogger(StoreProbe.class);

@@ -253,7 +253,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     barrier = operation.barrier ? operation : null;
     order.add(operation);
     if (endpoint.sharedLinks.prefetch(
-            operation, mirror, dispatcher.backends, connection, () -> startPrefetched(operation))) {
+        operation, mirror, dispatcher.backends, connection, () -> startPrefetched(operation))) {
       return;
     }
     dispatcher.start(operation);
@@ -292,7 +292,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private boolean isLargeRequest(long bytes) {
     return bytes > SMALL_BYTES
-        || (bytes > endpoint.memory.policy.scarceRequestBytes() && endpoint.memory.areRequestsScarce());
+        || (bytes > endpoint.memory.policy.scarceRequestBytes()
+            && endpoint.memory.areRequestsScarce());
   }
 
   private Verdict askForTurn() {
@@ -504,7 +505,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private boolean isSlowReader() {
     long bytes = connection.unsentBytes() - connection.outputAllowanceBytes();
-    if (bytes > LEAST_OUTPUT_BYTES && bytes <= OUTPUT_BYTES && endpoint.memory.policy.areRepliesScarce()) {
+    if (bytes > LEAST_OUTPUT_BYTES
+        && bytes <= OUTPUT_BYTES
+        && endpoint.memory.policy.areRepliesScarce()) {
       // The socket reports no progress below its own, higher limit.
       endpoint.retrySoon(this);
       return true;

@@ -141,7 +141,12 @@ final class InfoTotals {
     String line(int database) {
       long averageTtl = (long) (ttlSum / (double) Math.max(1, expiring));
       String counts = "keys=" + keys + ",expires=" + expiring + ",avg_ttl=" + averageTtl;
-      return "db" + database + ':' + counts + (hashes == 0 ? "" : ",subexpiry=" + hashes) + LINE_END;
+      return "db"
+          + database
+          + ':'
+          + counts
+          + (hashes == 0 ? "" : ",subexpiry=" + hashes)
+          + LINE_END;
     }
   }
 }

@@ -9,7 +9,9 @@ import org.jspecify.annotations.NullMarked;
  * buffers of clients are most of what there is.
  */
 @NullMarked
-public record SidecarMemory(MemoryBudget budget, NodeMetrics metrics, boolean clientTls, boolean clusterTls) implements MemoryPolicy {
+public record SidecarMemory(
+    MemoryBudget budget, NodeMetrics metrics, boolean clientTls, boolean clusterTls)
+    implements MemoryPolicy {
   private static final int SOCKET_BYTES = 4 << 10;
   private static final int TLS_BYTES = 12 << 10;
   private static final int SCARCE_REQUEST_BYTES = 512;

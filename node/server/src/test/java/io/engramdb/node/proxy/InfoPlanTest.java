@@ -52,12 +52,15 @@ class InfoPlanTest {
 
   @Test
   void totalsReplaceTheNumbersOfTheFirstShard() {
-    String own = "db0:keys=5,expires=3,avg_ttl=10,subexpiry=2\r\ndb10:keys=1,expires=0,avg_ttl=0\r\n";
+    String own =
+        "db0:keys=5,expires=3,avg_ttl=10,subexpiry=2\r\ndb10:keys=1,expires=0,avg_ttl=0\r\n";
     String other = "db0:keys=1,expires=1,avg_ttl=50\r\ndb2:keys=7,expires=0,avg_ttl=0\r\n";
     split("INFO", ROUTES);
     answer(
         bulk(SERVER + totals(9, other, "db0_distrib_strings_sizes:2=1,1K=4\r\n") + RAFT),
-        bulk(totals(1, own, "db0_distrib_strings_sizes:16=2,1K=1\r\ndb0_distrib_sets_items:1=3\r\n")));
+        bulk(
+            totals(
+                1, own, "db0_distrib_strings_sizes:16=2,1K=1\r\ndb0_distrib_sets_items:1=3\r\n")));
     String databases =
         "db0:keys=6,expires=4,avg_ttl=20,subexpiry=2\r\n"
             + "db2:keys=7,expires=0,avg_ttl=0\r\ndb10:keys=1,expires=0,avg_ttl=0\r\n";

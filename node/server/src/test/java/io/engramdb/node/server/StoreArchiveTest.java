@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.engramdb.node.net.Eventually;
 import io.engramdb.node.backup.StoreArchive;
+import io.engramdb.node.net.Eventually;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.archive.SegmentHead;

@@ -133,7 +133,9 @@ final class SnapshotVerifyCommand implements Callable<Integer> {
 
   private List<StoredSnapshot> select(SnapshotStore store, BiConsumer<String, String> damaged)
       throws IOException, CliException {
-    return all ? store.list("", each -> damaged.accept(each.path(), each.reason())) : List.of(HistoryChoice.findInAnyHistory(store, path));
+    return all
+        ? store.list("", each -> damaged.accept(each.path(), each.reason()))
+        : List.of(HistoryChoice.findInAnyHistory(store, path));
   }
 
   /** For the members' figures; who may only read can verify as well. */

@@ -104,7 +104,8 @@ public final class HistoryChoice {
 
   /** A history counts although its snapshots are cold: it may be that of the lost cluster. */
   private static void requireNoColdHistory(
-      List<UnreadableSnapshot> unreadable, StoredSnapshot newest, String option) throws IOException {
+      List<UnreadableSnapshot> unreadable, StoredSnapshot newest, String option)
+      throws IOException {
     for (UnreadableSnapshot each : unreadable.reversed()) {
       if (each.cold() && !each.belongsTo(newest.history())) {
         throw new IOException(

@@ -181,7 +181,9 @@ class SnapshotCommandTest {
     assertEquals(ExitCode.USAGE, CommandRun.of("up", "--to-time", "newest").code());
     assertEquals(ExitCode.USAGE, CommandRun.of("up", "--dry-run").code());
     for (String unfit : List.of("s3://b--usw2-az1--x-s3", "s3://backups?storage-class=GLACIER")) {
-      assertEquals(ExitCode.USAGE, CommandRun.of("up", "--dir", temp + "/new", "--snapshot-store", unfit).code());
+      assertEquals(
+          ExitCode.USAGE,
+          CommandRun.of("up", "--dir", temp + "/new", "--snapshot-store", unfit).code());
     }
     assertEquals(
         ExitCode.USAGE,

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
-/** Tries what backups need of a bucket, on small objects whose names no listing of a store shows. */
+/**
+ * Tries what backups need of a bucket, on small objects whose names no listing of a store shows.
+ */
 @NullMarked
 final class BucketProbe {
   /** Neither their order of creation nor its reverse is sorted. */
@@ -32,7 +34,8 @@ final class BucketProbe {
         created.add(prefix + name);
       }
       try (InputStream in = store.open(created.getFirst(), 0, CONTENT.length)) {
-        require(Arrays.equals(CONTENT, in.readAllBytes()), store, "returns other bytes than it got");
+        require(
+            Arrays.equals(CONTENT, in.readAllBytes()), store, "returns other bytes than it got");
       }
       List<String> listed = new ArrayList<>();
       store.scan(prefix, prefix + NAMES.getLast(), object -> listed.add(object.name()));

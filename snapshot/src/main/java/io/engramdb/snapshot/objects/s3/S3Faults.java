@@ -67,7 +67,7 @@ final class S3Faults {
   private static StoreFault kind(int status, String code) {
     return switch (status) {
       case UNAUTHORIZED, FORBIDDEN ->
- code.equals("InvalidObjectState") ? StoreFault.COLD : StoreFault.DENIED;
+          code.equals("InvalidObjectState") ? StoreFault.COLD : StoreFault.DENIED;
       case NOT_FOUND -> StoreFault.NOT_FOUND;
       case PRECONDITION_FAILED -> StoreFault.EXISTS;
       case TOO_MANY_REQUESTS, SERVICE_UNAVAILABLE -> StoreFault.SLOW;

@@ -199,7 +199,9 @@ public final class S3Objects implements ObjectStore {
 
   /** Compares only within a folder, because some services sort folders without their slash. */
   private void requireOrder(String earlier, String later) throws StoreException {
-    if (earlier.compareTo(later) > 0 && isSibling(earlier, later) && Arrays.compareUnsigned(earlier.getBytes(UTF_8), later.getBytes(UTF_8)) > 0) {
+    if (earlier.compareTo(later) > 0
+        && isSibling(earlier, later)
+        && Arrays.compareUnsigned(earlier.getBytes(UTF_8), later.getBytes(UTF_8)) > 0) {
       throw new StoreException(
           StoreFault.REFUSED,
           "%s lists %s before %s, but backups need sorted listings, which directory buckets lack"
@@ -283,7 +285,9 @@ public final class S3Objects implements ObjectStore {
         asked(
             "delete",
             name,
-            () -> client.deleteObject(r -> r.bucket(settings.bucket()).key(settings.prefix() + name)));
+            () ->
+                client.deleteObject(
+                    r -> r.bucket(settings.bucket()).key(settings.prefix() + name)));
     if (Boolean.TRUE.equals(response.deleteMarker())) {
       StoreWarnings.warn(
           "the bucket "

@@ -3,7 +3,6 @@ package io.engramdb.node.sketch.countmin;
 import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.value.HeapSize;
@@ -12,6 +11,7 @@ import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Grid;
 import io.engramdb.node.sketch.SketchLimits;
@@ -157,7 +157,9 @@ final class CountMinValue extends ModuleValue implements Lendable {
     Grid grid = Grid.load(in);
     long total = in.readLong();
     long cellBytes = encoding == WITH_CELL_SIZE ? in.readLong() : Integer.BYTES;
-    check(Long.bitCount(cellBytes) == 1 && cellBytes > 0 && cellBytes <= Long.BYTES, "the cell size is invalid");
+    check(
+        Long.bitCount(cellBytes) == 1 && cellBytes > 0 && cellBytes <= Long.BYTES,
+        "the cell size is invalid");
     byte[] cells = grid.loadCells(in, (int) cellBytes);
     return new CountMinValue(
         grid, cellBytes == Integer.BYTES ? cells : toCounters(cells, grid, in), total);

@@ -3,7 +3,6 @@ package io.engramdb.node.sketch.cuckoo;
 import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.engine.value.HeapSize;
@@ -12,6 +11,7 @@ import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.ChunkedArrays;
 import io.engramdb.node.sketch.SketchLimits;

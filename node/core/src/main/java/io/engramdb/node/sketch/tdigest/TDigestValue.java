@@ -4,7 +4,6 @@ import static io.engramdb.node.sketch.Sketches.ascii;
 import static io.engramdb.node.sketch.Stored.check;
 import static io.engramdb.node.sketch.Stored.inRange;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.base.ReferenceWidth;
 import io.engramdb.node.engine.value.Lendable;
@@ -12,6 +11,7 @@ import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;

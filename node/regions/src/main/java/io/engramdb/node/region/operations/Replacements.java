@@ -62,7 +62,9 @@ final class Replacements {
           onlyIf(request.count() > 3 && hasPastDeadline(spec, request, nowMs), request);
       // Another region may not read a newer payload, so it gets the result instead.
       case FROM_PAYLOAD ->
-          has(request, RESTORE_OPTIONS_WORD, "REPLACE") || exists(request, keys) || NewerPayloads.isIn(request)
+          has(request, RESTORE_OPTIONS_WORD, "REPLACE")
+                  || exists(request, keys)
+                  || NewerPayloads.isIn(request)
               ? List.of()
               : List.of(renamed(RESTORE, request, 1));
       case AT_ROOT -> onlyIf(Replaces.namesRoot(request), request);

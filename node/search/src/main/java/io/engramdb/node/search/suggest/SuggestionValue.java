@@ -1,11 +1,11 @@
 package io.engramdb.node.search.suggest;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.engramdb.node.search.vectorset;
 
-import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.search.vector.CodeSpace;
 import io.engramdb.node.search.vector.CodeSpace.Quantization;
 import java.io.IOException;
