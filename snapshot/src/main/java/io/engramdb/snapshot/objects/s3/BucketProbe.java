@@ -38,7 +38,11 @@ final class BucketProbe {
             Arrays.equals(CONTENT, in.readAllBytes()), store, "returns other bytes than it got");
       }
       List<String> listed = new ArrayList<>();
-      store.scan(prefix, prefix + NAMES.getLast(), object -> listed.add(object.name()));
+      store.scan(
+          prefix,
+          prefix + NAMES.getLast(),
+          /* needsOrder= */ true,
+          object -> listed.add(object.name()));
       require(listed.equals(created.subList(0, 2)), store, "does not list new objects at once");
     } finally {
       remove(store, created);

@@ -140,7 +140,11 @@ public final class S3Objects implements ObjectStore {
 
   @Override
   public void each(String prefix, String after, Visitor to) throws IOException {
-    scan(prefix, after, object -> !ObjectNames.isValid(object.name()) || to.visit(object));
+    scan(
+        prefix,
+        after,
+        /* needsOrder= */ true,
+        object -> !ObjectNames.isValid(object.name()) || to.visit(object));
   }
 
   @Override
@@ -149,6 +153,7 @@ public final class S3Objects implements ObjectStore {
     scan(
         "",
         "",
+        /* needsOrder= */ false,
         object -> {
           int slash = object.name().indexOf('/');
           names.add(slash < 0 ? object.name() : object.name().substring(0, slash + 1));
@@ -159,9 +164,8 @@ public final class S3Objects implements ObjectStore {
   }
 
   /** Lists to the end or fails. Some services truncate a page without giving a token. */
-  void scan(String prefix, String after, Visitor to) throws IOException {
+  void scan(String prefix, String after, boolean needsOrder, Visitor to) throws IOException {
     String token = null;
-    String lastName = "";
     String lastKey = after.isEmpty() ? null : settings.prefix() + after;
     while (true) {
       // Where a page begins stands in its token; some services refuse to be told twice.
@@ -173,12 +177,13 @@ public final class S3Objects implements ObjectStore {
               .continuationToken(token)
               .build();
       ListObjectsV2Response page = asked("list", prefix, () -> client.listObjectsV2(request));
+      for (int i = 1; needsOrder && i < page.contents().size(); i++) {
+        requireOrder(page.contents().get(i - 1).key(), page.contents().get(i).key());
+      }
       String previousKey = lastKey;
       for (S3Object each : page.contents()) {
         lastKey = each.key();
         String name = lastKey.substring(settings.prefix().length());
-        requireOrder(lastName, name);
-        lastName = name;
         if (name.compareTo(after) > 0
             && !to.visit(new StoredObject(name, each.size(), each.lastModified().toEpochMilli()))) {
           return;
