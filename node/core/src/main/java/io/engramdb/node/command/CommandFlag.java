@@ -74,7 +74,12 @@ public enum CommandFlag {
   /** All its arguments are such channels. */
   SUBSCRIBES,
   /** All its arguments are patterns of such channels. */
-  SUBSCRIBES_PATTERNS;
+  SUBSCRIBES_PATTERNS,
+  /**
+   * Reports on every shard, changes nothing, and depends on no state of the connection but its
+   * user. So the endpoint may ask a shard once for several clients.
+   */
+  SHAREABLE;
 
   private final String wireName;
 

@@ -5,6 +5,7 @@ import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.READONLY;
+import static io.engramdb.node.command.CommandFlag.SHAREABLE;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.ReplyMerge.FIRST;
 import static io.engramdb.node.command.ReplyMerge.SLOW_LOG;
@@ -77,11 +78,11 @@ public final class DiagnosticsCommands implements CommandFamily {
     table.within(table.container("slowlog", "2.2.12", -2).add(ON_ANCHOR));
     table
         .other("get", "2.2.12", -2, this::slowLogGet)
-        .flags(ADMIN, LOADING, STALE)
+        .flags(ADMIN, LOADING, STALE, SHAREABLE)
         .add(KEYLESS, Routing.allShards(SLOW_LOG), Restriction.NONE);
     table
         .other("len", "2.2.12", 2, this::slowLogLen)
-        .flags(ADMIN, LOADING, STALE)
+        .flags(ADMIN, LOADING, STALE, SHAREABLE)
         .add(KEYLESS, Routing.allShards(SUM), Restriction.NONE);
     table
         .other("reset", "2.2.12", 2, this::slowLogReset)

@@ -178,7 +178,7 @@ final class DumpCommands implements CommandFamily {
       throw NEGATIVE_TTL;
     }
     Value value = decode(cx, args);
-    byte[] older = NewerPayloads.forLog(args, value, cx.memory());
+    byte[] older = NewerPayloads.forLog(payloadOf(args), value, cx.memory());
     long expireAtMs = expiry(ttlMs, options.absoluteAt > 0, cx.nowMs());
     if (present != null) {
       cx.db().remove(present);
@@ -213,11 +213,15 @@ final class DumpCommands implements CommandFamily {
     return absolute || ttlMs > Long.MAX_VALUE - nowMs ? ttlMs : nowMs + ttlMs;
   }
 
+  private static ByteBuffer payloadOf(Args args) {
+    return ByteBuffer.wrap(args.array(), args.offset(3), args.length(3));
+  }
+
   private Value decode(ExecutionContext cx, Args args) {
     CommandMemory memory = cx.memory();
     long mark = memory.reservedBytes();
     long valueLimit = memory.budget().valueLimitBytes();
-    ByteBuffer payload = ByteBuffer.wrap(args.array(), args.offset(3), args.length(3));
+    ByteBuffer payload = payloadOf(args);
     ModuleTypes types = cx.keyspaces().modules().types();
     try {
       Value value =

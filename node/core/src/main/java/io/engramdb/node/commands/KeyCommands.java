@@ -8,6 +8,7 @@ import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FAST;
 import static io.engramdb.node.command.CommandFlag.LISTS_KEYS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
+import static io.engramdb.node.command.CommandFlag.SHAREABLE;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.CommandFlag.WHOLE_DATABASE;
 import static io.engramdb.node.command.EventClass.GENERIC;
@@ -135,7 +136,7 @@ final class KeyCommands implements CommandFamily {
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .read("dbsize", "1.0.0", 1, List.of(), KeyCommands::dbSize)
-        .flags(FAST, LISTS_KEYS, WHOLE_DATABASE)
+        .flags(FAST, LISTS_KEYS, WHOLE_DATABASE, SHAREABLE)
         .categories(KEYSPACE)
         .add(KEYLESS, Routing.allSlots(SUM), MemoryCost.COPIED);
     table

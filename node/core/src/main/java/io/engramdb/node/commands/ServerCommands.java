@@ -9,6 +9,7 @@ import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_ASYNC_LOADING;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
+import static io.engramdb.node.command.CommandFlag.SHAREABLE;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.ReplyMerge.MINIMUM;
 import static io.engramdb.node.command.Traits.KEYLESS;
@@ -86,7 +87,7 @@ public final class ServerCommands implements CommandFamily {
     table.group(CommandGroup.SERVER, FeatureVersion.INITIAL);
     table
         .other("info", "1.0.0", -1, this::info)
-        .flags(LOADING, STALE, INFORMS)
+        .flags(LOADING, STALE, INFORMS, SHAREABLE)
         .categories(AclCategory.DANGEROUS)
         .add(KEYLESS, Routing.of(Policy.INFO));
     table

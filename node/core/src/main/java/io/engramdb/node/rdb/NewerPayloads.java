@@ -2,7 +2,6 @@ package io.engramdb.node.rdb;
 
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.base.HeapCost;
-import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.value.Value;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import java.nio.ByteBuffer;
@@ -16,24 +15,19 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class NewerPayloads {
-  private static final int PAYLOAD_WORD = 3;
-
   /** The last encoding that release 0.4 loads, of the modules that have a later one now. */
   private static final Map<String, Integer> LOGGED_ENCODINGS = Map.of("CMSk-TYPE", 0);
 
   private NewerPayloads() {}
 
-  /** Whether a RESTORE, which may be malformed, has such a payload. */
-  public static boolean isIn(Args restore) {
-    return restore.count() > PAYLOAD_WORD
-        && (DumpPayload.isNewerThanWritten(payloadOf(restore))
-            || hasNewerEncoding(payloadOf(restore)));
+  /** Whether the remaining bytes, which may be malformed, are such a payload. */
+  public static boolean includes(ByteBuffer payload) {
+    return DumpPayload.isNewerThanWritten(payload) || hasNewerEncoding(payload);
   }
 
-  /** Returns the payload to log, which stays reserved; null if that of the request serves. */
-  public static byte @Nullable [] forLog(Args restore, Value decoded, CommandMemory memory) {
-    ByteBuffer payload = payloadOf(restore);
-    if (DumpPayload.beginsTemplateHash(payload.get(0)) || hasNewerEncoding(payload)) {
+  /** Returns the payload to log, which stays reserved; null if the given one serves. */
+  public static byte @Nullable [] forLog(ByteBuffer payload, Value decoded, CommandMemory memory) {
+    if (DumpPayload.beginsTemplateHash(payload.get(payload.position())) || hasNewerEncoding(payload)) {
       return ValueDump.encode(decoded, memory);
     }
     if (!DumpPayload.isNewerThanWritten(payload)) {
@@ -46,11 +40,5 @@ public final class NewerPayloads {
   private static boolean hasNewerEncoding(ByteBuffer payload) {
     DumpPayload.ModuleId id = DumpPayload.moduleIdOf(payload);
     return id != null && id.encoding() > LOGGED_ENCODINGS.getOrDefault(id.name(), id.encoding());
-  }
-
-  private static ByteBuffer payloadOf(Args restore) {
-    return ByteBuffer.wrap(
-            restore.array(), restore.offset(PAYLOAD_WORD), restore.length(PAYLOAD_WORD))
-        .slice();
   }
 }

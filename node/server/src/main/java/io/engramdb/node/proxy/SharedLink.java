@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class SharedLink implements Link.Listener, FrameReader.Handler {
-  static final String CLIENT_NAME = "engram-endpoint";
+  private static final String CLIENT_NAME = "engram-endpoint";
 
   private static final long ANSWER_MS = 1000;
   private static final long IDLE_MS = 120_000;

@@ -3,13 +3,13 @@ package io.engramdb.node.proxy;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.security.User;
 import io.engramdb.node.session.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class SharedLinks {
-  /** They change nothing, and of the connection's state only the user matters to them. */
-  private static final Set<String> REPORTS = Set.of("info", "dbsize", "slowlog|len", "slowlog|get");
-
   private static final int MAX_REQUEST_BYTES = 256;
   private static final int MAX_USERS_PER_NODE = 8;
 
@@ -35,10 +32,7 @@ final class SharedLinks {
 
   /** Such a request must not start before the client's earlier ones are answered. */
   boolean serves(@Nullable CommandSpec spec) {
-    return spec != null
-        && spec.keys().isEmpty()
-        && !endpoint.routes().unsharded
-        && REPORTS.contains(spec.fullName());
+    return spec != null && spec.has(CommandFlag.SHAREABLE) && !endpoint.routes().unsharded;
   }
 
   /**

@@ -62,8 +62,11 @@ class InfoPlanTest {
             totals(
                 1, own, "db0_distrib_strings_sizes:16=2,1K=1\r\ndb0_distrib_sets_items:1=3\r\n")));
     String databases =
-        "db0:keys=6,expires=4,avg_ttl=20,subexpiry=2\r\n"
-            + "db2:keys=7,expires=0,avg_ttl=0\r\ndb10:keys=1,expires=0,avg_ttl=0\r\n";
+        """
+        db0:keys=6,expires=4,avg_ttl=20,subexpiry=2\r
+        db2:keys=7,expires=0,avg_ttl=0\r
+        db10:keys=1,expires=0,avg_ttl=0\r
+        """;
     String sizes = "db0_distrib_strings_sizes:2=1,16=2,1K=5\r\ndb0_distrib_sets_items:1=3\r\n";
     assertEquals(bulk(SERVER + totals(10, databases, sizes) + RAFT), merged());
   }
@@ -94,7 +97,7 @@ class InfoPlanTest {
   }
 
   private static String totals(int blocked, String databases, String sizes) {
-    return "# Clients\r\nblocked_clients:%d\r\n\r\n# Keyspace\r\n%s\r\n# Keysizes\r\n%s"
+    return "# Clients\r\nblocked_clients:%s\r\n\r\n# Keyspace\r\n%s\r\n# Keysizes\r\n%s"
         .formatted(blocked, databases, sizes);
   }
 

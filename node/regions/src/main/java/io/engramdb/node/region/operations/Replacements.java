@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.rdb.NewerPayloads;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -64,7 +65,7 @@ final class Replacements {
       case FROM_PAYLOAD ->
           has(request, RESTORE_OPTIONS_WORD, "REPLACE")
                   || exists(request, keys)
-                  || NewerPayloads.isIn(request)
+                  || hasNewerPayload(request)
               ? List.of()
               : List.of(renamed(RESTORE, request, 1));
       case AT_ROOT -> onlyIf(Replaces.namesRoot(request), request);
@@ -118,6 +119,13 @@ final class Replacements {
 
   private static boolean hasPastDeadline(CommandSpec spec, Args request, long nowMs) {
     return Requests.find(spec).orElseThrow().hasPastDeadline(request, nowMs);
+  }
+
+  private static boolean hasNewerPayload(Args restore) {
+    int word = RESTORE_OPTIONS_WORD - 1;
+    return restore.count() > word
+        && NewerPayloads.includes(
+            ByteBuffer.wrap(restore.array(), restore.offset(word), restore.length(word)));
   }
 
   private static boolean exists(Args request, Keyspace keys) {
