@@ -27,7 +27,8 @@ public final class NewerPayloads {
 
   /** Returns the payload to log, which stays reserved; null if the given one serves. */
   public static byte @Nullable [] forLog(ByteBuffer payload, Value decoded, CommandMemory memory) {
-    if (DumpPayload.beginsTemplateHash(payload.get(payload.position())) || hasNewerEncoding(payload)) {
+    if (DumpPayload.beginsTemplateHash(payload.get(payload.position()))
+        || hasNewerEncoding(payload)) {
       return ValueDump.encode(decoded, memory);
     }
     if (!DumpPayload.isNewerThanWritten(payload)) {
