@@ -68,7 +68,7 @@ class NetworkDiskScenario {
       String warnings =
           Command.run(Cluster.CLI_LIMIT, null, options.environment(), command).orFail().err();
       assertTrue(warnings.contains("has no hard links"), warnings);
-      client.call("APPEND", "key", ", and in the archive").orFail();
+      assertEquals(35, client.call("APPEND", "key", ", and in the archive").number());
       client.call("ENGRAM", "ARCHIVE").orFail();
       cluster.cli("down", "--snapshot").orFail();
     }
