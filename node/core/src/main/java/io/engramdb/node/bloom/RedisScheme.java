@@ -7,6 +7,7 @@ import io.engramdb.node.base.MurmurHash;
 import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -182,7 +183,7 @@ record RedisScheme(int flags, long expansion) implements Scheme {
   }
 
   private static BloomValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding <= TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding <= TYPE.encodingVersion());
     long items = in.readLong();
     long count = inRange(in.readLong(), 1, BloomValue.MAX_FILTERS, "number of filters");
     long flags = encoding >= FIRST_WITH_FLAGS ? in.readLong() : 0;

@@ -5,6 +5,7 @@ import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.ModuleData.Item;
 import io.engramdb.snapshot.rdb.ModuleFeed;
@@ -92,7 +93,9 @@ final class ModuleRdb {
 
   static RdbRefusal malformed(String module, int version, IOException cause) {
     String reason = cannotRead(module, version) + ": " + cause.getMessage();
-    RdbRefusal refusal = new RdbRefusal(RdbFault.MODULE_VALUE, reason);
+    boolean unknown = cause instanceof UnknownEncodingException;
+    RdbRefusal refusal =
+        new RdbRefusal(unknown ? RdbFault.UNSUPPORTED_VALUE : RdbFault.MODULE_VALUE, reason);
     refusal.initCause(cause);
     return refusal;
   }

@@ -12,6 +12,7 @@ import io.engramdb.snapshot.archive.LogArchive;
 import io.engramdb.snapshot.archive.Segment;
 import io.engramdb.snapshot.archive.SegmentBuilder;
 import io.engramdb.snapshot.archive.SegmentHead;
+import io.engramdb.snapshot.objects.HardLinks;
 import io.engramdb.snapshot.store.SnapshotDirectory;
 import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotSeries;
@@ -481,7 +482,7 @@ public final class ArchiveFeed {
   private void bring(SnapshotStore store, SnapshotManifest base) throws IOException {
     Path link = directory.root().resolve("archive-" + UUID.randomUUID() + ".tmp");
     try {
-      Files.createLink(link, directory.file(base));
+      HardLinks.linkOrCopy(link, directory.file(base));
       StoredSnapshot stored =
           store.publishVerified(SnapshotSeries.AUTOMATIC, base, directory.content(link));
       LOG.info("the archive begins behind snapshot {}", stored.path());

@@ -33,10 +33,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   /** Memory beyond this is requested from the budget. */
   private static final int SMALL_BYTES = 8 << 10;
 
-  /** These replace SMALL_BYTES and OUTPUT_BYTES in a sidecar whose memory is short. */
-  private static final int SIDECAR_SMALL_BYTES = 512;
-
-  private static final int SIDECAR_OUTPUT_BYTES = 8 << 10;
+  /** Replaces OUTPUT_BYTES while the {@link MemoryPolicy} finds replies scarce. */
+  private static final int LEAST_OUTPUT_BYTES = 8 << 10;
 
   /** A request that waits longer than this is not just waiting for a new link. */
   private static final long CONNECT_MS = 100;
@@ -91,7 +89,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     planner = new Planner(endpoint, mirror);
     order =
         new ReplyOrder(
-            connection, endpoint.pages(), this::fits, endpoint.memory::streamsAllReplies);
+            connection, endpoint.pages(), this::fits, endpoint.memory.policy::areRepliesScarce);
     memory = endpoint.memory.open(connection, this::dropReplies, this::disconnect);
     queues = endpoint.memory.queues;
     spanWait = new SpanWait(endpoint, planner);
@@ -170,6 +168,10 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
     if (spec != null && hasPlainState() && dispatcher.readLocally(spec, args)) {
       return true;
     }
+    if (endpoint.sharedLinks.serves(spec) && !planner.inTransaction() && awaitsEarlierRequest()) {
+      held = true;
+      return false;
+    }
     long bytes = Operation.bytesOf(args);
     Operation operation = new Operation(spec, endpoint.policyOf(spec, args), args);
     Verdict span = spanWait.ask(operation);
@@ -193,6 +195,18 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
       held = true;
     }
     return !held;
+  }
+
+  /** Makes an unanswered request the barrier, because a shared link would overtake it. */
+  private boolean awaitsEarlierRequest() {
+    dispatcher.trackLocalReads();
+    for (Operation next = order.head(); next != null; next = next.next) {
+      if (!next.isComplete() && !next.push) {
+        barrier = next;
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean stopsAtGate(ClientGate closedGate, Args args) {
@@ -238,10 +252,26 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
         "a change of the connection is no barrier");
     barrier = operation.barrier ? operation : null;
     order.add(operation);
+    if (endpoint.sharedLinks.prefetch(
+        operation, mirror, dispatcher.backends, connection, () -> startPrefetched(operation))) {
+      return;
+    }
     dispatcher.start(operation);
     if (peerClosed) {
       abandonWait();
     }
+  }
+
+  private void startPrefetched(Operation operation) {
+    if (closed) {
+      return;
+    }
+    try {
+      dispatcher.start(operation);
+    } catch (RuntimeException e) {
+      failed(e);
+    }
+    advance();
   }
 
   private Verdict admit(Operation operation, long argumentBytes) {
@@ -262,7 +292,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private boolean isLargeRequest(long bytes) {
     return bytes > SMALL_BYTES
-        || (gate != null && bytes > SIDECAR_SMALL_BYTES && endpoint.memory.areRequestsScarce());
+        || (bytes > endpoint.memory.policy.scarceRequestBytes()
+            && endpoint.memory.areRequestsScarce());
   }
 
   private Verdict askForTurn() {
@@ -299,10 +330,7 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   }
 
   private void account() {
-    SidecarMemory sidecar = endpoint.memory.sidecar;
-    if (sidecar != null) {
-      memory.updateSocketHeap(sidecar.socketBytes(dispatcher.backends.all.size()));
-    }
+    memory.updateSocketHeap(endpoint.memory.policy.socketBytes(dispatcher.backends.all.size()));
     memory.update(
         order.requestBytes(),
         order.bufferedBytes(),
@@ -477,11 +505,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
 
   private boolean isSlowReader() {
     long bytes = connection.unsentBytes() - connection.outputAllowanceBytes();
-    SidecarMemory sidecar = endpoint.memory.sidecar;
-    if (sidecar != null
-        && bytes > SIDECAR_OUTPUT_BYTES
+    if (bytes > LEAST_OUTPUT_BYTES
         && bytes <= OUTPUT_BYTES
-        && sidecar.areRepliesScarce()) {
+        && endpoint.memory.policy.areRepliesScarce()) {
       // The socket reports no progress below its own, higher limit.
       endpoint.retrySoon(this);
       return true;

@@ -11,6 +11,7 @@ import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.ChunkedArrays;
 import io.engramdb.node.sketch.SketchLimits;
@@ -314,7 +315,7 @@ final class CuckooValue extends ModuleValue implements Lendable {
   }
 
   private static CuckooValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == TYPE.encodingVersion());
     Header header = Header.load(in);
     in.reserve(payloadBytes(0, header.tables()));
     CuckooValue value = new CuckooValue(header);

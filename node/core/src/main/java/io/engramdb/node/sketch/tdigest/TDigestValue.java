@@ -11,6 +11,7 @@ import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;
@@ -242,7 +243,7 @@ final class TDigestValue extends ModuleValue implements Lendable {
   }
 
   private static TDigestValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == TYPE.encodingVersion());
     TDigestValue value =
         new TDigestValue((int) whole(in.readDouble(), 1, MAX_COMPRESSION, "compression"));
     double min = in.readDouble() + 0.0;

@@ -14,6 +14,7 @@ import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Grid;
 import io.engramdb.node.sketch.Sketches;
@@ -177,7 +178,7 @@ final class TopKValue extends ModuleValue implements Lendable {
   }
 
   private static TopKValue load(ModuleInput in, int encoding) throws IOException {
-    check(encoding == TYPE.encodingVersion(), "the encoding is not supported");
+    UnknownEncodingException.unless(encoding == TYPE.encodingVersion());
     int k = (int) inRange(in.readLong(), 1, Leaders.MAX_K, "number of entries");
     Grid grid = Grid.load(in);
     double decay = in.readDouble();

@@ -6,6 +6,8 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.Replaces;
 import io.engramdb.node.engine.Keyspace;
+import io.engramdb.node.rdb.NewerPayloads;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -59,8 +61,11 @@ final class Replacements {
       case DELETES_UNLESS_COMPARED -> onlyIf(request.count() > 2, request);
       case BY_PAST_DEADLINE ->
           onlyIf(request.count() > 3 && hasPastDeadline(spec, request, nowMs), request);
+      // Another region may not read a newer payload, so it gets the result instead.
       case FROM_PAYLOAD ->
-          has(request, RESTORE_OPTIONS_WORD, "REPLACE") || exists(request, keys)
+          has(request, RESTORE_OPTIONS_WORD, "REPLACE")
+                  || exists(request, keys)
+                  || hasNewerPayload(request)
               ? List.of()
               : List.of(renamed(RESTORE, request, 1));
       case AT_ROOT -> onlyIf(Replaces.namesRoot(request), request);
@@ -114,6 +119,13 @@ final class Replacements {
 
   private static boolean hasPastDeadline(CommandSpec spec, Args request, long nowMs) {
     return Requests.find(spec).orElseThrow().hasPastDeadline(request, nowMs);
+  }
+
+  private static boolean hasNewerPayload(Args restore) {
+    int word = RESTORE_OPTIONS_WORD - 1;
+    return restore.count() > word
+        && NewerPayloads.includes(
+            ByteBuffer.wrap(restore.array(), restore.offset(word), restore.length(word)));
   }
 
   private static boolean exists(Args request, Keyspace keys) {

@@ -5,6 +5,7 @@ import io.engramdb.node.engine.value.ModuleInput;
 import io.engramdb.node.engine.value.ModuleOutput;
 import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleValue;
+import io.engramdb.node.engine.value.UnknownEncodingException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -129,7 +130,7 @@ public final class SuggestionValue extends ModuleValue {
 
   private static SuggestionValue load(ModuleInput in, int encoding) throws IOException {
     if (encoding > ENCODING_WITH_COUNTS) {
-      throw new IOException("the encoding is not supported");
+      throw new UnknownEncodingException();
     }
     long count = in.readLong();
     if (count < 0) {
