@@ -113,6 +113,11 @@ public enum FeatureVersion {
     return isAtLeast(CLOCK_STEPS);
   }
 
+  /** Whether search and the identity redis-8.8 have the forms of Redis 8 that 0.4 lacks. */
+  public boolean supportsRedis8Forms() {
+    return isAtLeast(EXTENDED_TRANSACTIONS);
+  }
+
   /** Whether peers read messages that are encrypted with a key of their own. */
   public boolean supportsMessageKeys() {
     return isAtLeast(CLOCK_STEPS);

@@ -18,8 +18,11 @@ public interface CatalogPort {
   /** Whether changes go to the catalog. Otherwise they stay on this shard or node. */
   boolean handlesChanges();
 
-  /** Whether the command must wait because the catalog is about to become active. */
-  boolean delays(CommandSpec spec);
+  /**
+   * Whether the command must wait because the catalog is about to become active, or because it is a
+   * transaction whose edits would miss the version that is in flight.
+   */
+  boolean delays(CommandSpec spec, ClientState client);
 
   /** Whether this is a new shard that must copy the catalog before it imports slots. */
   boolean awaitsFirstCopy();
@@ -41,6 +44,9 @@ public interface CatalogPort {
 
   /** Whether this shard is the whole cluster, so that it may log entries of features itself. */
   boolean isOnlyShard();
+
+  /** Whether a transaction logs its edits of entries itself, so that they take effect in order. */
+  boolean editsInTransactions();
 
   /** Names the shards that a change misses if the catalog does not handle it. */
   List<String> otherShards();

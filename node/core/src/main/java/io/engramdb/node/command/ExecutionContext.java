@@ -58,6 +58,11 @@ public interface ExecutionContext extends ScriptContext {
     return scope == null || !scope.hasAllSlots();
   }
 
+  /** See {@link ServerIdentity#hasRedis8Fields}. */
+  default boolean hasRedis8Fields() {
+    return client().identity.get().hasRedis8Fields(keyspaces().features().current());
+  }
+
   EffectRecorder effects();
 
   /** Null unless a client's command runs in an active-active region. */

@@ -1,5 +1,6 @@
 package io.engramdb.node.command;
 
+import io.engramdb.node.base.FeatureVersion;
 import java.util.Arrays;
 import org.jspecify.annotations.NullMarked;
 
@@ -50,6 +51,11 @@ public enum ServerIdentity {
 
   public boolean isValkey() {
     return this == VALKEY_9_1;
+  }
+
+  /** Whether replies have the versions and fields that Redis 8 has added. */
+  public boolean hasRedis8Fields(FeatureVersion current) {
+    return this == REDIS_8_8 && current.supportsRedis8Forms();
   }
 
   /** Valkey reports the version of Redis that it was forked from. */

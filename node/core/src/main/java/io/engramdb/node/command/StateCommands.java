@@ -46,8 +46,9 @@ public final class StateCommands {
 
   /**
    * Changes a catalog entry, and replies OK once every shard has committed it. The handler writes
-   * no reply of its own. A server without a catalog logs the entry itself. With the flag {@link
-   * CommandFlag#CHANGES_CATALOG}, replicas accept the command too.
+   * no reply of its own. A server without a catalog logs the entry itself, as does a transaction on
+   * the only shard. With the flag {@link CommandFlag#CHANGES_CATALOG}, replicas accept the command
+   * too.
    *
    * @param command the full name of the running command, which must have no keys. The home shard
    *     checks the user's permission for it again
@@ -79,7 +80,9 @@ public final class StateCommands {
     }
     requireFeatureVersion(context);
     CatalogTable table = context.keyspaces().catalog();
-    if (context.catalog() != null) {
+    CatalogPort catalog = context.catalog();
+    boolean inTransaction = !context.mayBlock();
+    if (catalog != null && !(inTransaction && catalog.editsInTransactions())) {
       grow(context, expectedGrowth(table, change));
       context.changeCatalog(change, reply);
       return;

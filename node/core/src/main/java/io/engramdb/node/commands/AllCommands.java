@@ -51,7 +51,7 @@ public final class AllCommands {
     families.add(new StreamReadCommands());
     families.add(new StreamGroupCommands());
     families.add(new StreamClaimCommands());
-    families.add(new StreamReportCommands());
+    families.add(new StreamReportCommands(limits));
     families.add(new KeyCommands());
     families.add(new ExpiryCommands());
     families.add(new DumpCommands(limits));

@@ -278,6 +278,7 @@ public final class ConnectionCommands implements CommandFamily {
     reply.bulk("modules");
     ModuleListing.write(
         client.onSentinelPort ? List.of() : ModuleListing.available(users.rules().table(), context),
+        context,
         reply);
     if (!zone.isEmpty() && !client.onSentinelPort) {
       reply.bulk("availability_zone");

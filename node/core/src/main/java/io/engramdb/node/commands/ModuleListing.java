@@ -17,14 +17,14 @@ final class ModuleListing {
     return table.modules(context.keyspaces().features().current());
   }
 
-  static void write(List<ModuleInfo> modules, ReplyWriter reply) {
+  static void write(List<ModuleInfo> modules, ExecutionContext context, ReplyWriter reply) {
     reply.array(modules.size());
     for (ModuleInfo module : modules) {
       reply.map(4);
       reply.bulk("name");
       reply.bulk(module.name());
       reply.bulk("ver");
-      reply.integer(module.version());
+      reply.integer(module.shownVersion(context.hasRedis8Fields()));
       reply.bulk("path");
       reply.bulk("");
       reply.bulk("args");

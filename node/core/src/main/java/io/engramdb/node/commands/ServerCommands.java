@@ -431,6 +431,6 @@ public final class ServerCommands implements CommandFamily {
 
   /** {@code MODULE LIST}; reply: array of maps. */
   private void moduleList(ExecutionContext context, Args args, ReplyWriter reply) {
-    ModuleListing.write(ModuleListing.available(services.table().get(), context), reply);
+    ModuleListing.write(ModuleListing.available(services.table().get(), context), context, reply);
   }
 }

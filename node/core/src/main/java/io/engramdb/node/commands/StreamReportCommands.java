@@ -22,14 +22,17 @@ import io.engramdb.node.engine.value.StreamConsumer;
 import io.engramdb.node.engine.value.StreamGroup;
 import io.engramdb.node.engine.value.StreamId;
 import io.engramdb.node.engine.value.StreamValue;
+import io.engramdb.node.engine.value.ValueLimits;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * XINFO: what there is to know of a stream, its groups and their consumers.
  *
  * <p>Upstream behaviour: Redis 7.2 {@code t_stream.c}, {@code xinfoCommand}. Nodes of the radix
- * tree, which is not there, are counted as if it were. What Redis tells since 8.6 is only told of
- * streams that have it: some clients fail on fields that they don't know.
+ * tree, which is not there, are counted as if it were. Under other identities than Redis 8, the
+ * fields of 8.6 and later appear only for streams that use them: older clients fail on unknown
+ * fields.
  */
 final class StreamReportCommands implements CommandFamily {
 
@@ -47,12 +50,18 @@ final class StreamReportCommands implements CommandFamily {
           "STREAM <key> [FULL [COUNT <count>]",
           "    Shows what there is to know of a stream.");
 
+  private final ValueLimits limits;
+
+  StreamReportCommands(ValueLimits limits) {
+    this.limits = limits;
+  }
+
   @Override
   public void register(CommandTable.Builder table) {
     table.group(CommandGroup.STREAM, FeatureVersion.INITIAL);
     List<KeySpec> key = List.of(KeySpec.key(2).with(RO, ACCESS));
     table.within(table.container("xinfo", "5.0.0", -2).add(ON_ANCHOR));
-    table.read("stream", "5.0.0", -3, key, StreamReportCommands::stream).add(READS);
+    table.read("stream", "5.0.0", -3, key, this::stream).add(READS);
     table.read("groups", "5.0.0", 3, key, StreamReportCommands::groups).add(READS);
     table.read("consumers", "5.0.0", 4, key, StreamReportCommands::consumers).add(READS);
     HelpReply.row(table, "5.0.0", "XINFO", HELP);
@@ -138,12 +147,13 @@ final class StreamReportCommands implements CommandFamily {
    * {@code XINFO STREAM key [FULL [COUNT n]]} / map / no effects / O(log n + blocks + remembered
    * messages); FULL O(what is shown) in addition.
    */
-  private static void stream(ExecutionContext cx, Args args, ReplyWriter reply) {
+  private void stream(ExecutionContext cx, Args args, ReplyWriter reply) {
     StreamValue stream = existing(cx, args);
-    int more = stream.messages() == null ? 0 : FIELDS_OF_PRODUCERS;
+    IdempotentMessages messages = shownMessages(cx, stream);
+    int more = messages == null ? 0 : FIELDS_OF_PRODUCERS;
     if (args.count() == 3) {
       reply.map(10 + more);
-      counters(cx, reply, stream);
+      counters(cx, reply, stream, messages);
       field(reply, "groups", stream.groups().size());
       reply.bulk("first-entry");
       edge(stream, reply, true);
@@ -165,7 +175,7 @@ final class StreamReportCommands implements CommandFamily {
       }
     }
     reply.map(9 + more);
-    counters(cx, reply, stream);
+    counters(cx, reply, stream, messages);
     reply.bulk("entries");
     int mark = reply.beginArray();
     long shown = stream.visitRange(StreamId.MIN, StreamId.MAX, count, new StreamReply(reply));
@@ -177,8 +187,22 @@ final class StreamReportCommands implements CommandFamily {
     }
   }
 
+  /** For a stream without producers, Redis 8 shows the configured limits and zeros. */
+  private @Nullable IdempotentMessages shownMessages(ExecutionContext cx, StreamValue stream) {
+    if (stream.messages() != null || !cx.hasRedis8Fields()) {
+      return stream.messages();
+    }
+    IdempotentMessages none = new IdempotentMessages();
+    none.configure(limits.idempotenceSeconds, limits.idempotenceMessages);
+    return none;
+  }
+
   /** The fields that both forms begin with. */
-  private static void counters(ExecutionContext cx, ReplyWriter reply, StreamValue stream) {
+  private static void counters(
+      ExecutionContext cx,
+      ReplyWriter reply,
+      StreamValue stream,
+      @Nullable IdempotentMessages messages) {
     field(reply, "length", stream.length());
     field(reply, "radix-tree-keys", stream.blockCount());
     field(reply, "radix-tree-nodes", stream.radixTreeNodes());
@@ -186,7 +210,6 @@ final class StreamReportCommands implements CommandFamily {
     field(reply, "max-deleted-entry-id", stream.maxDeletedId());
     field(reply, "entries-added", stream.entriesAdded());
     field(reply, "recorded-first-entry-id", stream.firstId());
-    IdempotentMessages messages = stream.messages();
     if (messages != null) {
       Tracked tracked = messages.trackedAt(cx.nowMs());
       field(reply, "idmp-duration", messages.seconds());
@@ -212,13 +235,14 @@ final class StreamReportCommands implements CommandFamily {
   private static void full(
       ExecutionContext cx, ReplyWriter reply, StreamValue stream, StreamGroup group, long count) {
     int released = group.releasedCount();
-    reply.map(released == 0 ? 7 : 8);
+    boolean showsReleased = released > 0 || cx.hasRedis8Fields();
+    reply.map(showsReleased ? 8 : 7);
     reply.bulk("name");
     reply.bulk(group.name().array());
     field(reply, "last-delivered-id", group.lastId);
     counters(cx, reply, stream, group);
     field(reply, "pel-count", group.pendingCount());
-    if (released > 0) {
+    if (showsReleased) {
       field(reply, "nacked-count", released);
     }
     reply.bulk("pending");

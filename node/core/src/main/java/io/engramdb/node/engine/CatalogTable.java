@@ -41,6 +41,9 @@ public final class CatalogTable implements LoggedState {
   /** Each receives the previous and the new row. An absent row is passed as a removal. */
   private final List<BiConsumer<CatalogRow, CatalogRow>> listeners = new ArrayList<>();
 
+  /** Each receives an entry whose newest value has changed. */
+  private final List<BiConsumer<Key, String>> newestListeners = new ArrayList<>();
+
   private long heapBytes;
 
   CatalogTable(Keyspaces owner) {
@@ -72,6 +75,20 @@ public final class CatalogTable implements LoggedState {
         });
   }
 
+  /**
+   * As {@link #listen}, for the values of {@link #newest}. The listener also runs inside a command
+   * that proposes a row, and again if a rebuild discards that row.
+   */
+  public void listenToNewest(CatalogKind kind, BiConsumer<String, String> listener) {
+    newestListeners.add(
+        (key, value) -> {
+          if (key.kind().equals(kind.name())) {
+            listener.accept(key.name(), value);
+          }
+        });
+    newestKeys(kind).forEach(key -> listener.accept(key.name(), newestAt(key)));
+  }
+
   /** As {@link #listen}, for whole rows of all kinds. A removed row is empty and not ordered. */
   public void listenToRows(Consumer<CatalogRow> listener) {
     addListener((_, after) -> listener.accept(after));
@@ -90,18 +107,25 @@ public final class CatalogTable implements LoggedState {
 
   /** As {@link #get}, but includes what {@link #propose} has recorded. */
   public String newest(CatalogKind kind, String name) {
-    String committed = get(kind, name);
-    ArrayDeque<CatalogRow> proposed = proposals.get(new Key(kind.name(), name));
-    return proposed == null ? committed : proposed.getLast().value();
+    owner.states().touched(this);
+    return newestAt(new Key(kind.name(), name));
+  }
+
+  private String newestAt(Key key) {
+    ArrayDeque<CatalogRow> proposed = proposals.get(key);
+    return (proposed == null ? rowAt(key) : proposed.getLast()).value();
+  }
+
+  private Stream<Key> newestKeys(CatalogKind kind) {
+    return Stream.concat(rows.keySet().stream(), proposals.keySet().stream())
+        .filter(key -> key.kind().equals(kind.name()) && !newestAt(key).isEmpty())
+        .distinct();
   }
 
   /** Returns the names for which {@link #newest} has a value, as a read of the running command. */
   public Set<String> newestNames(CatalogKind kind) {
     owner.states().touched(this);
-    return Stream.concat(rows.keySet().stream(), proposals.keySet().stream())
-        .filter(key -> key.kind().equals(kind.name()) && !newest(kind, key.name()).isEmpty())
-        .map(Key::name)
-        .collect(Collectors.toCollection(HashSet::new));
+    return newestKeys(kind).map(Key::name).collect(Collectors.toCollection(HashSet::new));
   }
 
   /** Returns the rows that remove the entries of all kinds that do not survive a flush. */
@@ -122,7 +146,17 @@ public final class CatalogTable implements LoggedState {
 
   /** Records that this primary has logged a row itself, until {@link #apply} receives it. */
   public void propose(CatalogRow row) {
-    proposals.computeIfAbsent(Key.of(row), _ -> new ArrayDeque<>(1)).add(row);
+    Key key = Key.of(row);
+    String before = newestAt(key);
+    proposals.computeIfAbsent(key, _ -> new ArrayDeque<>(1)).add(row);
+    notifyIfChanged(key, before);
+  }
+
+  private void notifyIfChanged(Key key, String newestBefore) {
+    String value = newestAt(key);
+    if (!value.equals(newestBefore)) {
+      newestListeners.forEach(listener -> listener.accept(key, value));
+    }
   }
 
   private CatalogRow rowAt(Key key) {
@@ -156,6 +190,7 @@ public final class CatalogTable implements LoggedState {
   @Override
   public void apply(byte[] change) {
     CatalogRow row = CatalogRow.decode(change);
+    String before = newestAt(Key.of(row));
     ArrayDeque<CatalogRow> proposed = proposals.get(Key.of(row));
     // A row of the cluster's catalog may commit ahead of the proposed ones.
     if (proposed != null && proposed.getFirst().equals(row)) {
@@ -165,6 +200,7 @@ public final class CatalogTable implements LoggedState {
       }
     }
     put(row);
+    notifyIfChanged(Key.of(row), before);
   }
 
   @Override
@@ -180,11 +216,17 @@ public final class CatalogTable implements LoggedState {
 
   @Override
   public void loadRows(List<byte[]> saved) {
-    proposals.clear();
     Map<Key, CatalogRow> loaded = new LinkedHashMap<>();
     rows.keySet().forEach(key -> loaded.put(key, removal(key)));
+    proposals.keySet().forEach(key -> loaded.put(key, removal(key)));
     saved.stream().map(CatalogRow::decode).forEach(row -> loaded.put(Key.of(row), row));
-    loaded.values().forEach(this::put);
+    loaded.forEach(
+        (key, row) -> {
+          String before = newestAt(key);
+          proposals.remove(key);
+          put(row);
+          notifyIfChanged(key, before);
+        });
   }
 
   @Override

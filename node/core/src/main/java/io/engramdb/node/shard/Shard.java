@@ -468,7 +468,7 @@ public final class Shard {
 
   /** Whether this command may run just now; otherwise the client waits for {@code resume}. */
   public boolean admits(@Nullable CommandSpec spec, ClientState client) {
-    if (spec != null && services.catalog() != null && services.catalog().delays(spec)) {
+    if (spec != null && services.catalog() != null && services.catalog().delays(spec, client)) {
       return false;
     }
     if (spec != null && delayed != null && delayed.test(spec)) {

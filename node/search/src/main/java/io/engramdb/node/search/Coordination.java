@@ -100,7 +100,7 @@ final class Coordination implements AsyncReply {
   }
 
   private void plan() {
-    if (!node.state().showsData()) {
+    if (!node.state().showsData() || node.definitions().isUncommitted(request.indexName())) {
       planLater();
       return;
     }
@@ -127,7 +127,7 @@ final class Coordination implements AsyncReply {
 
   private void openCursor(Plan.Streamed plan) {
     if (budget == null) {
-      budget = node.newBudget(node.timeoutMs(plan.job().timeoutMs()));
+      budget = node.newQueryBudget(node.timeoutMs(plan.job().timeoutMs()));
     }
     QueryBudget limits = budget;
     RowStream stream = plan.open(freshness == Freshness.ANY_REPLICA, planMemory);
@@ -179,7 +179,7 @@ final class Coordination implements AsyncReply {
   private <P> void run(Operation<P> operation, IndexDefinition planned) {
     long timeoutMs = node.timeoutMs(operation.timeoutMs());
     if (budget == null) {
-      budget = node.newBudget(timeoutMs);
+      budget = node.newQueryBudget(timeoutMs);
     }
     Attempt<P> attempt = new Attempt<>(operation, planned, budget, timeoutMs > 0);
     boolean answersHere = freshness != Freshness.PRIMARY || node.state() == ShardState.LEADING;

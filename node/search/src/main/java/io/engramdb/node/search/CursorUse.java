@@ -33,7 +33,7 @@ record CursorUse(SearchNode node, CursorRequest cursor, @Nullable IndexDefinitio
     if (known == null || stream == null) {
       return CompletableFuture.completedFuture(node.cursors().use(cursor, index, reserve));
     }
-    QueryBudget budget = node.newBudget(node.timeoutMs(stream.timeoutMs()));
+    QueryBudget budget = node.newQueryBudget(node.timeoutMs(stream.timeoutMs()));
     boolean onReplica = stream.origin().readsReplica() && node.state() == ShardState.FOLLOWING;
     return new CursorFill(node, stream, known, cursor.request().user(), budget)
         .impatientAfter(PATIENCE_NANOS)

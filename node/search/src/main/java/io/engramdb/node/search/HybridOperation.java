@@ -10,7 +10,12 @@ import java.util.List;
 
 /** FT.HYBRID. valkey-search answers it like an aggregation. */
 record HybridOperation(
-    ShardIndexes indexes, IndexDefinition index, Aggregation job, Flavor flavor, long startNs)
+    ShardIndexes indexes,
+    IndexDefinition index,
+    Aggregation job,
+    NodeCursors cursors,
+    Request request,
+    long startNs)
     implements JobOperation<Aggregation.Part> {
   private static final double NANOS_PER_MS = 1e6;
 
@@ -21,10 +26,14 @@ record HybridOperation(
 
   @Override
   public Reply merge(List<Aggregation.Part> parts, QueryBudget budget) {
+    if (job.hasCursor()) {
+      List<AggregateResult> rankings = job.mergeRankings(parts, budget);
+      return new HybridReply.CursorIds(
+          () -> cursors.openUnread(rankings, budget, index, request.user()));
+    }
     AggregateResult result = job.merge(parts, budget);
-    double elapsedMs = (System.nanoTime() - startNs) / NANOS_PER_MS;
-    return flavor == Flavor.VALKEY
+    return request.defaults().flavor() == Flavor.VALKEY
         ? result::write
-        : (reply, shape) -> result.writeHybrid(reply, shape, elapsedMs);
+        : new HybridReply.Rows(result, (System.nanoTime() - startNs) / NANOS_PER_MS);
   }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** FT.INFO: the definition, and the sum of the shards' statistics. */
 record InfoOperation(
-    ShardIndexes indexes, IndexDefinition index, Request request, NodeCursors.Counts cursors)
+    ShardIndexes indexes, IndexDefinition index, Request request, NodeCursors.Counts cursors, IndexUsage.Counts usage)
     implements Operation<IndexStatus> {
 
   @Override
@@ -35,7 +35,7 @@ record InfoOperation(
   public byte[] encode(IndexStatus part, QueryBudget budget) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
-      part.writeTo(new DataOutputStream(bytes), request.defaults().extended());
+      part.writeTo(new DataOutputStream(bytes), request.defaults().version());
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
@@ -46,7 +46,7 @@ record InfoOperation(
   public IndexStatus decode(byte[] encoded, QueryBudget budget) {
     try {
       return IndexStatus.readFrom(
-          new DataInputStream(new ByteArrayInputStream(encoded)), request.defaults().extended());
+          new DataInputStream(new ByteArrayInputStream(encoded)), request.defaults().version());
     } catch (IOException damaged) {
       throw new UncheckedIOException(damaged);
     }
@@ -60,6 +60,6 @@ record InfoOperation(
       return (reply, shape) ->
           new ValkeyInfoReply(reply, shape, index, sum).write(request.args(), mostProgress);
     }
-    return (reply, shape) -> new InfoReply(reply, shape).write(index, sum, cursors);
+    return (reply, shape) -> new InfoReply(reply, shape).write(index, sum, cursors, usage);
   }
 }

@@ -10,6 +10,7 @@ import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.IndexDefinition.Option;
 import io.engramdb.node.search.model.Language;
+import io.engramdb.node.search.query.QueryOptions;
 import io.engramdb.node.search.results.ReplyShape;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ final class InfoReply {
     out = new InfoWriter(reply, shape);
   }
 
-  void write(IndexDefinition index, IndexStatus status, NodeCursors.Counts cursors) {
+  void write(IndexDefinition index, IndexStatus status, NodeCursors.Counts cursors, IndexUsage.Counts usage) {
     out.map(
         () -> {
           out.text("index_name", index.name());
@@ -58,7 +59,20 @@ final class InfoReply {
           out.number("total_index_memory_sz_mb", status.statistics().totalBytes() / BYTES_PER_MB);
           progress(status);
           out.errors(status);
+          out.number("geoshapes_sz_mb", status.statistics().shapeBytes() / BYTES_PER_MB);
+          out.number("tag_overhead_sz_mb", 0);
+          out.number("text_overhead_sz_mb", 0);
+          out.integer("cleaning", 0);
+          out.integer("number_of_uses", usage.queries());
+          out.name("dialect_stats");
+          out.map(() -> dialects(usage));
         });
+  }
+
+  private void dialects(IndexUsage.Counts usage) {
+    for (int dialect = 1; dialect <= QueryOptions.MAX_DIALECT; dialect++) {
+      out.integer("dialect_" + dialect, usage.hasUsed(dialect) ? 1 : 0);
+    }
   }
 
   /** A cursor counts as idle also during a read. */

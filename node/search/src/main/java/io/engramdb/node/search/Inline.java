@@ -23,7 +23,7 @@ final class Inline {
     }
     PrefixCheck.require(context, request.args(), index.prefixes(), request.access());
     try (QueryBudget planMemory = node.newBudget(0)) {
-      switch (Planner.parse(node, request, index, planMemory)) {
+      switch (Planner.parseInline(node, request, index, planMemory)) {
         case Plan.Constant constant ->
             constant.reply().write(reply, node.shapeFor(context.client(), reply));
         case Plan.Streamed streamed -> openCursor(node, context, streamed, planMemory, reply);
@@ -53,7 +53,7 @@ final class Inline {
   /** Limits the time for which a command blocks the shard thread. */
   static QueryBudget newBudget(SearchNode node, long requestedMs) {
     long wantedMs = node.timeoutMs(requestedMs);
-    return node.newBudget(
+    return node.newQueryBudget(
         Math.min(wantedMs == 0 ? Long.MAX_VALUE : wantedMs, ShardIndexes.MAX_INLINE_MS));
   }
 

@@ -11,7 +11,9 @@ import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.QueryMemory;
 import io.engramdb.node.search.results.ReplyShape;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +77,26 @@ final class NodeCursors {
         page.write(reply, shape);
       }
     };
+  }
+
+  /** Opens a cursor on all rows of each result, or on none of them. Returns their ids. */
+  List<Long> openUnread(
+      List<AggregateResult> results,
+      QueryBudget budget,
+      IndexDefinition index,
+      @Nullable String user) {
+    int tag = tagOf(host.status().self().nodeId());
+    List<Long> ids = new ArrayList<>();
+    try {
+      for (AggregateResult result : results) {
+        ids.add(cursors.openUnread(result, budget, tag, index.id(), nameOf(user)));
+      }
+    } catch (CommandError refused) {
+      ids.forEach(cursors::close);
+      throw refused;
+    }
+    watch(index);
+    return ids;
   }
 
   /** See {@link Cursors#beginFill}. */

@@ -50,6 +50,6 @@ record ProfileOperation<P>(Operation<P> query, long startNs, long parsingNs)
   public Reply merge(List<P> parts, QueryBudget budget) {
     Reply results = query.merge(parts, budget);
     Profile profile = new Profile(parsingNs, System.nanoTime() - startNs, parts.size());
-    return (reply, shape) -> profile.reply(reply, shape, () -> results.write(reply, shape));
+    return (reply, shape) -> results.writeProfiled(reply, shape, profile);
   }
 }

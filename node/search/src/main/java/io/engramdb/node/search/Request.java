@@ -3,6 +3,7 @@ package io.engramdb.node.search;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -39,12 +40,13 @@ record Request(
     Flavor flavor = Flavor.of(client);
     int dialect = flavor.defaultDialect(node.parameters().defaultDialect());
     // The shards of an earlier release would ignore other limits.
-    QueryLimits limits = node.isExtended() ? node.parameters().limits() : QueryLimits.STANDARD;
+    QueryLimits limits =
+        node.version().supportsExtendedSearch() ? node.parameters().limits() : QueryLimits.STANDARD;
     return new Request(
         kind,
         args.detached(),
         user,
-        new QueryDefaults(dialect, Scorer.BM25STD, flavor, node.isExtended(), limits),
+        new QueryDefaults(dialect, Scorer.BM25STD, flavor, node.version(), limits),
         null);
   }
 
@@ -57,7 +59,7 @@ record Request(
             message.getDialect(),
             Scorer.BM25STD,
             Flavor.REDISEARCH,
-            message.getExtended(),
+            versionOf(message),
             limitsOf(message));
     return new Request(
         message.getKind(),
@@ -67,10 +69,18 @@ record Request(
         message.hasWindow() ? windowOf(message.getWindow()) : null);
   }
 
+  private static FeatureVersion versionOf(PartRequest message) {
+    if (message.getFeatureVersion() > 0) {
+      return FeatureVersion.of(
+          Math.min(message.getFeatureVersion(), FeatureVersion.LATEST.number()));
+    }
+    return message.getExtended() ? FeatureVersion.CLOCK_STEPS : FeatureVersion.EXTENSIONS;
+  }
+
   private static QueryLimits limitsOf(PartRequest message) {
     Limits given = message.getLimits();
     return message.hasLimits()
-        ? new QueryLimits(given.getMinPrefix(), given.getMaxExpansions(), given.getMaxResults())
+        ? new QueryLimits(given.getMinPrefix(), given.getMaxExpansions(), given.getMaxResults(), given.getTanhFactor() == 0 ? QueryLimits.STANDARD.tanhFactor() : given.getTanhFactor())
         : QueryLimits.STANDARD;
   }
 
@@ -95,7 +105,8 @@ record Request(
         PartRequest.newBuilder()
             .setKind(kind)
             .setDialect(defaults.dialect())
-            .setExtended(defaults.extended());
+            .setExtended(defaults.extended())
+            .setFeatureVersion(defaults.version().number());
     for (int i = 0; i < args.count(); i++) {
       message.addWords(
           UnsafeByteOperations.unsafeWrap(args.array(), args.offset(i), args.length(i)));
@@ -106,7 +117,8 @@ record Request(
           Limits.newBuilder()
               .setMinPrefix(limits.minPrefix())
               .setMaxExpansions(limits.maxExpansions())
-              .setMaxResults(limits.maxResults()));
+              .setMaxResults(limits.maxResults())
+              .setTanhFactor(limits.tanhFactor()));
     }
     if (window != null) {
       message.setWindow(toMessage(window));

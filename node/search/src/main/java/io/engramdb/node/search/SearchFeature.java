@@ -29,10 +29,10 @@ import java.util.stream.Stream;
 /** Registers the {@code FT.*} commands, the index definitions and each shard's indexes. */
 public final class SearchFeature implements ServerFeature {
 
-  /** RedisVL refuses versions below 20600. */
+  /** RedisVL refuses versions below 20600, and libraries use FT.HYBRID from 80400 on. */
   @Override
   public ModuleInfo module() {
-    return new ModuleInfo("search", 21005);
+    return new ModuleInfo("search", 21005, 80800);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.engramdb.node.search;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
@@ -17,6 +18,7 @@ import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.results.ReplyShape;
 import io.engramdb.node.shard.ShardState;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The components of search on one data node. Shard thread only. */
@@ -25,6 +27,7 @@ record SearchNode(
     Definitions definitions,
     ShardIndexes indexes,
     NodeCursors cursors,
+    IndexUsage usage,
     SearchParameters parameters,
     PartClient client,
     SearchMetrics metrics) {
@@ -34,8 +37,11 @@ record SearchNode(
 
   static SearchNode create(ServerFeature.Host host) {
     ShardIndexes indexes = ShardIndexes.install(host);
+    IndexUsage usage = new IndexUsage();
+    Consumer<String> drop = indexes::drop;
     Definitions definitions =
-        Definitions.follow(host.shard().keyspaces().catalog(), indexes::define, indexes::drop);
+        Definitions.follow(
+            host.shard().keyspaces().catalog(), indexes::define, drop.andThen(usage::forget));
     NodeCursors cursors = new NodeCursors(host, definitions, indexes.memory());
     PartClient client = new PartClient(new Ticker(host.scheduler()));
     return new SearchNode(
@@ -43,6 +49,7 @@ record SearchNode(
         definitions,
         indexes,
         cursors,
+        usage,
         new SearchParameters(host.config().configuration()),
         client,
         new SearchMetrics(indexes, cursors, client));
@@ -82,6 +89,11 @@ record SearchNode(
     return new QueryBudget(indexes.memory(), timeoutMs);
   }
 
+  /** See {@link QueryBudget#withGrace}. */
+  QueryBudget newQueryBudget(long timeoutMs) {
+    return QueryBudget.withGrace(indexes.memory(), timeoutMs);
+  }
+
   /** Computes on the query pool if the query holds much memory, and otherwise at once. */
   <T> CompletableFuture<T> compute(QueryBudget budget, Supplier<T> work) {
     return budget.reservedBytes() <= SMALL_RESULT_BYTES
@@ -95,9 +107,9 @@ record SearchNode(
         .whenCompleteAsync((_, _) -> {}, host.scheduler()::execute);
   }
 
-  /** Whether all nodes understand the requests and parts of extended search. */
-  boolean isExtended() {
-    return host.shard().keyspaces().features().current().supportsExtendedSearch();
+  /** It says which requests and parts all nodes understand. */
+  FeatureVersion version() {
+    return host.shard().keyspaces().features().current();
   }
 
   ReplyShape shapeFor(ClientState reader, ReplyWriter reply) {

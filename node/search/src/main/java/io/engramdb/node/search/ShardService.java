@@ -39,7 +39,9 @@ record ShardService(SearchNode node) implements PartServer.Handler {
       throw new RetryException("their shard is changing its primary or loading");
     }
     IndexDefinition index = node.definitions().find(request.indexName());
-    if (index == null || Definitions.fingerprint(index) != message.getDefinition()) {
+    if (index == null
+        || Definitions.fingerprint(index) != message.getDefinition()
+        || node.definitions().isUncommitted(request.indexName())) {
       throw new RetryException("their shard has another definition of the index");
     }
     checkPermission(request, index);

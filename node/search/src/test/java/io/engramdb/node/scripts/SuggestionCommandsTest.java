@@ -84,7 +84,7 @@ class SuggestionCommandsTest {
     check("EXISTS s", ":0");
     check("FT.SUGADD s four 2 INCR PAYLOAD p", ":1");
     check("FT.SUGADD s four 4 INCR", ":1");
-    check("FT.SUGGET s f WITHPAYLOADS WITHSCORES", "[four ,3 _]");
+    check("FT.SUGGET s f WITHPAYLOADS WITHSCORES", "[four ,3 p]");
     check("FT.SUGADD s Four inf", ":2");
     check("FT.SUGADD s Four -inf INCR", "-ERR resulting score is not a number (NaN)");
     check("FT.SUGADD s a nan", "-ERR invalid score");
@@ -105,6 +105,32 @@ class SuggestionCommandsTest {
     for (String request : List.of("ADD s a 1", "GET s a", "DEL s a", "LEN s")) {
       assertTrue(run("FT.SUG" + request).startsWith("-WRONGTYPE"), request);
     }
+  }
+
+  @Test
+  void aPayloadStaysUntilAnotherReplacesIt() {
+    run("FT.SUGADD s a 1 PAYLOAD p");
+    shard.commit();
+    run("FT.SUGADD s a 2");
+    run("FT.SUGADD s a 2 INCR");
+    check("FT.SUGGET s  WITHPAYLOADS", "[a p]");
+    assertEquals(
+        List.of("FT.SUGADD s a 2 PAYLOAD p", "FT.SUGADD s a 2 INCR PAYLOAD p"), shard.commit());
+    run("FT.SUGADD s a 1 PAYLOAD q");
+    check("FT.SUGGET s  WITHPAYLOADS", "[a q]");
+    run("FT.SUGADD s a 1 PAYLOAD ");
+    check("FT.SUGGET s  WITHPAYLOADS", "[a _]");
+  }
+
+  @Test
+  void theLogOfRelease04StillRemovesAPayload() {
+    shard = new TestShard(2, 1_000_000, 1);
+    shard.keyspaces().features().set(FeatureVersion.CLOCK_STEPS);
+    run("FT.SUGADD s a 1 PAYLOAD p");
+    run("FT.SUGADD s a 1 INCR");
+    check("FT.SUGGET s  WITHPAYLOADS", "[a _]");
+    assertEquals("FT.SUGADD s a 1 INCR", shard.commit().getLast());
+    assertEquals(KeyspaceText.of(shard.keyspaces()), KeyspaceText.of(shard.replayed()));
   }
 
   @Test

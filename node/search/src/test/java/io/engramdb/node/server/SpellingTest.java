@@ -3,6 +3,7 @@ package io.engramdb.node.server;
 import static io.engramdb.node.server.Pipelines.check;
 import static io.engramdb.node.server.Pipelines.checkContains;
 import static io.engramdb.node.server.Pipelines.pipeline;
+import static io.engramdb.node.server.SearchReplies.brief;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,11 +34,6 @@ class SpellingTest {
   private static final String TOO_MANY = "-ERR A pattern or fuzzy word matches more than 2 terms";
 
   @TempDir Path root;
-
-  /** Leaves out lengths, and shows the start of each array as a bracket. */
-  private static String brief(String reply) {
-    return reply.replaceAll("\\$\\d+\\|", "").replaceAll("[*~]\\d+", "[").replace('|', ' ').strip();
-  }
 
   private static void expect(RespSocket client, String commands, String replies)
       throws IOException {

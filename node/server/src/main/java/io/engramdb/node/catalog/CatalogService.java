@@ -13,6 +13,7 @@ import io.engramdb.node.command.CatalogState;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
+import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.config.Configuration;
 import io.engramdb.node.security.User;
 import io.engramdb.node.security.UserRegistry;
@@ -119,7 +120,11 @@ public final class CatalogService implements CatalogPort {
   }
 
   @Override
-  public boolean delays(CommandSpec spec) {
+  public boolean delays(CommandSpec spec, ClientState client) {
+    if (spec.isExec()) {
+      // The commit of the version resumes the client.
+      return store.isWriting() && changesCatalog(client.transaction) && mayEditInTransactions();
+    }
     if (!isStarting()
         || shard.state() == ShardState.LOADING
         || !spec.has(CommandFlag.CHANGES_CATALOG)) {
@@ -127,6 +132,22 @@ public final class CatalogService implements CatalogPort {
     }
     delayedClients = true;
     return true;
+  }
+
+  private static boolean changesCatalog(TransactionState transaction) {
+    return transaction.queue().stream()
+        .anyMatch(queued -> queued.spec().has(CommandFlag.CHANGES_CATALOG));
+  }
+
+  @Override
+  public boolean editsInTransactions() {
+    return mayEditInTransactions() && !store.isWriting();
+  }
+
+  private boolean mayEditInTransactions() {
+    return shard.state() == ShardState.LEADING
+        && shard.keyspaces().features().current().supportsRedis8Forms()
+        && isOnlyShard();
   }
 
   @Override

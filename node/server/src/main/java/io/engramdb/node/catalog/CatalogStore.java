@@ -144,7 +144,7 @@ final class CatalogStore {
     return new CatalogDraft(shard.keyspaces().catalog());
   }
 
-  /** Whether a flush or a replication source has changed entries, which has yet to commit. */
+  /** Whether a flush, a transaction or a replication source has uncommitted changes of entries. */
   boolean hasUncommittedEntries() {
     return shard.keyspaces().catalog().hasProposals();
   }

@@ -53,6 +53,22 @@ class CatalogEntriesTest {
   }
 
   @Test
+  void aListenerFollowsProposalsThroughTheirCommitOrLoss() {
+    CatalogTable table = table(cluster.add(SlotSet.ALL));
+    List<String> notices = new ArrayList<>();
+    table.listenToNewest(KIND, (name, value) -> notices.add(name + "=" + value));
+    CatalogRow first = CatalogRow.unordered(KIND.name(), "i", "a");
+    table.propose(first);
+    table.propose(CatalogRow.unordered(KIND.name(), "i", "b"));
+    table.propose(CatalogRow.unordered(KIND.name(), "j", "c"));
+    table.apply(first.encode());
+    assertEquals(List.of("i=a", "i=b", "j=c"), notices);
+    notices.clear();
+    table.loadRows(table.saveRows());
+    assertEquals(List.of("i=a", "j="), notices);
+  }
+
+  @Test
   void theHomeShardOrdersRestoredEntries() {
     for (int i = 0; i < 2; i++) {
       CatalogTable table = table(cluster.add(SlotSet.share(i, 2)));

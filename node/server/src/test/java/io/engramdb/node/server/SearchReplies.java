@@ -35,6 +35,16 @@ final class SearchReplies {
     return client.reply();
   }
 
+  /** Leaves out lengths, and shows the start of each array as a bracket. */
+  static String brief(String reply) {
+    return reply
+        .replaceAll("\\$-1\\|", "nil|")
+        .replaceAll("\\$\\d+\\|", "")
+        .replaceAll("[*~]\\d+\\|", "[|")
+        .replace('|', ' ')
+        .strip();
+  }
+
   /** The number in the first group of a pattern. */
   static long number(String reply, String pattern) {
     Matcher found = Pattern.compile(pattern).matcher(reply);

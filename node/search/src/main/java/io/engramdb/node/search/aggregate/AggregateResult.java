@@ -9,7 +9,6 @@ import io.engramdb.node.search.results.ReplyShape;
 import io.engramdb.node.search.results.ResultMap;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a finished aggregation, or one page of them. Immutable. */
@@ -88,26 +87,20 @@ public final class AggregateResult {
     }
   }
 
-  /** Writes the reply of FT.HYBRID in RediSearch's layout. */
-  public void writeHybrid(ReplyWriter reply, ReplyShape shape, double elapsedMs) {
-    IntConsumer beginPairs =
-        shape == ReplyShape.MAPS ? reply::map : pairs -> reply.array(2 * pairs);
-    beginPairs.accept(4);
-    reply.simple("total_results");
-    reply.integer(total);
-    reply.simple("results");
+  public long total() {
+    return total;
+  }
+
+  /** Writes an array with the names and values of each row, as FT.HYBRID has it. */
+  public void writeRows(ReplyWriter reply, ReplyShape shape) {
     reply.array(rows.size());
     List<Bytes> names = new ArrayList<>();
     List<Value> values = new ArrayList<>();
     for (Row row : rows) {
       collectFields(row, names, values);
-      beginPairs.accept(names.size());
+      shape.beginPairs(reply, names.size());
       writeFields(reply, names, values);
     }
-    reply.simple("warnings");
-    reply.array(0);
-    reply.simple("execution_time");
-    reply.real(elapsedMs);
   }
 
   private static void writeFields(ReplyWriter reply, List<Bytes> names, List<Value> values) {

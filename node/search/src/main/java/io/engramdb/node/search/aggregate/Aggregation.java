@@ -12,7 +12,6 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldType;
 import io.engramdb.node.search.model.Hit;
 import io.engramdb.node.search.model.IndexDefinition;
-import io.engramdb.node.search.model.Normalization;
 import io.engramdb.node.search.model.QueryBudget;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.SearchJob;
@@ -59,6 +58,7 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
   private final Columns output;
   private final Selection selection;
   private final long timeoutMs;
+  private final int dialect;
   private final Cursors.@Nullable Request cursor;
 
   Aggregation(
@@ -74,23 +74,30 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     stages = pipeline.stages();
     output = pipeline.columns();
     timeoutMs = options.timeoutMs();
+    dialect = options.dialect();
     selection =
         select(query, options, addsScores ? options.scorer() : null)
             .normalized(options.normalization());
   }
 
   /** For FT.HYBRID, whose first step is a {@link Fusion}. */
-  Aggregation(Selection selection, long timeoutMs, RowLoader loader, Pipeline pipeline) {
+  Aggregation(
+      Selection selection,
+      QueryOptions options,
+      RowLoader loader,
+      Pipeline pipeline,
+      Cursors.@Nullable Request cursor) {
     this.selection = selection;
-    this.timeoutMs = timeoutMs;
     this.loader = loader;
-    cursor = null;
+    this.cursor = cursor;
+    timeoutMs = options.timeoutMs();
+    dialect = options.dialect();
     needs = loader.needs();
     stages = pipeline.stages();
     output = pipeline.columns();
   }
 
-  /** Parses FT.HYBRID from its SEARCH on, as {@link #parse} does. It has no dialect 1. */
+  /** Parses FT.HYBRID after the index's name, as {@link #parse} does. It has no dialect 1. */
   public static Aggregation parseHybrid(
       Args args,
       int first,
@@ -101,7 +108,7 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     var options =
         new QueryOptions(
             definition,
-            new QueryDefaults(2, defaults.scorer(), defaults.flavor(), true, defaults.limits()));
+            new QueryDefaults(2, defaults.scorer(), defaults.flavor(), defaults.version(), defaults.limits()));
     return new HybridParser(definition, new ArgumentReader(args, first, reserve), options).parse();
   }
 
@@ -151,11 +158,19 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
         : null;
   }
 
+  public int dialect() {
+    return dialect;
+  }
+
+  public boolean hasCursor() {
+    return cursor != null;
+  }
+
   /** Whether it has a cursor whose rows need not be computed all at once. */
   public boolean canStream() {
     return cursor != null
         && selection.knn() == null
-        && selection.normalization() != Normalization.BY_HIGHEST
+        && !selection.normalization().needsHighest()
         && stages.stream()
             .allMatch(
                 stage ->
@@ -248,13 +263,23 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     return new Part(arrived, rows, () -> budget.release(Row.heapBytes(rows)));
   }
 
+  /** For the cursors of FT.HYBRID: passes the text and the vector ranking through the steps. */
+  public List<AggregateResult> mergeRankings(List<Part> parts, QueryBudget budget) {
+    Fusion fusion = (Fusion) stages.getFirst().barrier();
+    return fusion.separated().stream().map(ranking -> merge(ranking, parts, budget)).toList();
+  }
+
   @Override
   public AggregateResult merge(List<Part> parts, QueryBudget budget) {
-    Step.Collector collector = stages.getFirst().barrier().start(budget);
+    return merge(stages.getFirst().barrier(), parts, budget);
+  }
+
+  private AggregateResult merge(Step.Barrier first, List<Part> parts, QueryBudget budget) {
+    Step.Collector collector = first.start(budget);
     long arrived = 0;
     for (Part part : parts) {
       arrived += part.arrived;
-      if (stages.getFirst().barrier() instanceof Arrangement) {
+      if (first instanceof Arrangement) {
         // The collector takes the rows themselves, and reserves those that it keeps.
         part.release.run();
       }
@@ -262,7 +287,7 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     }
     List<Row> rows = collector.finish();
     // The total also counts the rows that limits have dropped since the last GROUPBY.
-    boolean limits = stages.getFirst().barrier() instanceof Arrangement && selection.knn() == null;
+    boolean limits = first instanceof Arrangement && selection.knn() == null;
     long dropped = limits ? arrived - rows.size() : 0;
     var rowBudget = new RowBudget(budget);
     for (Stage stage : stages.subList(1, stages.size())) {

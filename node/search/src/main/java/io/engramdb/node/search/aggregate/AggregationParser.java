@@ -59,13 +59,20 @@ final class AggregationParser {
     return loads;
   }
 
+  Cursors.@Nullable Request cursor() {
+    return cursor;
+  }
+
   void addTo(Pipeline pipeline) {
     steps.forEach(step -> step.accept(pipeline));
   }
 
   private boolean readHybridOption() {
-    if (arguments.nextIs("WITHCURSOR")) {
-      throw SearchErrors.unsupported("WITHCURSOR in FT.HYBRID");
+    for (String option : List.of("WITHCURSOR", "FORMAT")) {
+      if (arguments.nextIs(option)) {
+        options.defaults().requireRedis8Forms(option + " in FT.HYBRID");
+        return readOption();
+      }
     }
     // Any order will do for NOSORT.
     return arguments.accept("NOSORT");
@@ -164,6 +171,13 @@ final class AggregationParser {
       return;
     }
     List<Bytes> list = list("LOAD");
+    // redis-py and NRedisStack count the asterisk like a field.
+    if (list.size() == 1
+        && is(list.getFirst(), "*")
+        && options.defaults().version().supportsRedis8Forms()) {
+      steps.add(pipeline -> pipeline.loader().loadAll());
+      return;
+    }
     if (definition.keyType() == IndexDefinition.KeyType.JSON) {
       list.forEach(path -> arguments.reserve((long) TREE_BYTES_PER_BYTE * path.length()));
     }

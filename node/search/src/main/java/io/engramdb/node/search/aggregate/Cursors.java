@@ -62,7 +62,8 @@ public final class Cursors {
     long usedAtMs;
     long heapBytes;
 
-    Cursor(long indexId, String user, AggregateResult result, Request request) {
+    Cursor(long indexId, String user, AggregateResult result) {
+      Request request = result.cursor == null ? new Request(0, 0) : result.cursor;
       this.indexId = indexId;
       this.user = user;
       columns = result.columns;
@@ -115,13 +116,25 @@ public final class Cursors {
    */
   public Page open(
       AggregateResult result, QueryBudget queryBudget, int ownerTag, long indexId, String user) {
-    Request request = result.cursor == null ? new Request(0, 0) : result.cursor;
-    var cursor = new Cursor(indexId, user, result, request);
+    var cursor = new Cursor(indexId, user, result);
     var page = new AggregateResult(result.total, result.columns, takePage(cursor), null);
     if (cursor.endsWith(page.rows.size())) {
       return new Page(page, 0);
     }
     long restBytes = result.heapBytes - page.heapBytes;
+    return new Page(page, keep(cursor, result, restBytes, queryBudget, ownerTag));
+  }
+
+  /** As {@link #open}, but keeps all rows, even none, and returns the cursor's id. */
+  public long openUnread(
+      AggregateResult result, QueryBudget queryBudget, int ownerTag, long indexId, String user) {
+    var cursor = new Cursor(indexId, user, result);
+    cursor.usedAtMs = clockMs.getAsLong();
+    return keep(cursor, result, result.heapBytes, queryBudget, ownerTag);
+  }
+
+  private long keep(
+      Cursor cursor, AggregateResult result, long restBytes, QueryBudget queryBudget, int ownerTag) {
     cursor.heapBytes =
         CURSOR_BYTES + restBytes + (result.rest == null ? 0 : result.rest.origin().heapBytes());
     for (Columns.Column column : result.columns.all()) {
@@ -142,7 +155,7 @@ public final class Cursors {
     do {
       id = (long) ownerTag << Integer.SIZE | ThreadLocalRandom.current().nextLong(1, 1L << 32);
     } while (cursors.putIfAbsent(id, cursor) != null);
-    return new Page(page, id);
+    return id;
   }
 
   /**
@@ -215,12 +228,18 @@ public final class Cursors {
    * @throws CommandError unless this user has such a cursor on this index
    */
   public void delete(long id, long indexId, String user) {
-    Cursor cursor = find(id, indexId, user);
-    if (cursor == null) {
+    if (find(id, indexId, user) == null) {
       throw SearchErrors.of("Cursor does not exist");
     }
-    release(cursor, cursor.heapBytes);
-    cursors.remove(id);
+    close(id);
+  }
+
+  /** Closes a cursor, if it is open. */
+  public void close(long id) {
+    Cursor cursor = cursors.remove(id);
+    if (cursor != null) {
+      release(cursor, cursor.heapBytes);
+    }
   }
 
   /** Closes the cursors that have been idle too long. The owner calls it about once a second. */

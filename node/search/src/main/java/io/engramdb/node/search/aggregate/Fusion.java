@@ -12,8 +12,11 @@ import java.util.function.DoubleBinaryOperator;
 /**
  * The first step of FT.HYBRID. It ranks the rows of all shards once by score and once by distance,
  * and orders those that are among the first of either ranking by a combined score.
+ *
+ * @param shortKeysFirst whether the lengths of the keys break ties, before their bytes
  */
-record Fusion(Method method, Arm text, Arm vector, List<Integer> combinedSlots)
+record Fusion(
+    Method method, Arm text, Arm vector, List<Integer> combinedSlots, boolean shortKeysFirst)
     implements Step.Barrier {
 
   /** What one ranking adds to a row's combined score. */
@@ -46,18 +49,30 @@ record Fusion(Method method, Arm text, Arm vector, List<Integer> combinedSlots)
    */
   record Arm(
       Arrangement.SortKey order, int count, DoubleBinaryOperator score, List<Integer> slots) {
-    private List<Row> first(List<Row> rows) {
+    private List<Row> first(List<Row> rows, Comparator<Row> byKey) {
       Comparator<Row> byValue = (a, b) -> order.compare(a.get(order.slot()), b.get(order.slot()));
       return rows.stream()
           .filter(row -> row.get(order.slot()) != null)
-          .sorted(byValue.thenComparing(row -> row.identity, Values::compare))
+          .sorted(byValue.thenComparing(byKey))
           .limit(count)
           .toList();
+    }
+
+    private Arm emptied() {
+      return new Arm(order, 0, score, slots);
     }
 
     private double valueOf(Row row) {
       return ((Value.Numeric) row.getOrNull(order.slot())).value();
     }
+  }
+
+  /** The text ranking and the vector ranking, each alone and with its own score. */
+  List<Fusion> separated() {
+    Method own = new Method.Linear(1, 1);
+    return List.of(
+        new Fusion(own, text, vector.emptied(), combinedSlots, shortKeysFirst),
+        new Fusion(own, text.emptied(), vector, combinedSlots, shortKeysFirst));
   }
 
   @Override
@@ -76,7 +91,8 @@ record Fusion(Method method, Arm text, Arm vector, List<Integer> combinedSlots)
 
       @Override
       public void merge(Row partial) {
-        all.merge(partial);
+        // Separated rankings give the same row different scores.
+        all.merge(partial.copy());
       }
 
       @Override
@@ -103,20 +119,29 @@ record Fusion(Method method, Arm text, Arm vector, List<Integer> combinedSlots)
         .sorted(
             Map.Entry.<Row, Double>comparingByValue()
                 .reversed()
-                .thenComparing(each -> each.getKey().identity, Values::compare))
+                .thenComparing(Map.Entry::getKey, this::compareKeys))
         .map(Map.Entry::getKey)
         .toList();
   }
 
   private void addShares(
       Arm arm, boolean ofText, List<Row> rows, IdentityHashMap<Row, Double> combined) {
-    List<Row> ranking = arm.first(rows);
+    List<Row> ranking = arm.first(rows, this::compareKeys);
     for (int i = 0; i < ranking.size(); i++) {
       Row row = ranking.get(i);
       double score = arm.score.applyAsDouble(arm.valueOf(row), arm.valueOf(ranking.getFirst()));
       set(row, arm.slots, score);
       combined.merge(row, method.share(ofText, i + 1, score), Double::sum);
     }
+  }
+
+  private int compareKeys(Row first, Row second) {
+    int order = shortKeysFirst ? keyLength(first) - keyLength(second) : 0;
+    return order != 0 ? order : Values.compare(first.identity, second.identity);
+  }
+
+  private static int keyLength(Row row) {
+    return ((Value.Text) row.identity).value().length();
   }
 
   private static void set(Row row, List<Integer> slots, double score) {

@@ -26,7 +26,9 @@ final class HybridParser {
   private static final Bytes SCORE = Bytes.utf8("__score");
   private static final Bytes COMBINED_SCORE = Bytes.utf8("__combined_score");
   private static final String DISTANCE = "";
+  private static final int SUBQUERIES = 2;
   private static final int DEFAULT_ROWS = 10;
+  private static final int MAX_FILTERS = 512;
   private static final int MAX_COUNT = 1_000_000;
   private static final double DEFAULT_CONSTANT = 60;
   private static final double DEFAULT_ALPHA = 0.3;
@@ -35,10 +37,11 @@ final class HybridParser {
   private final IndexDefinition definition;
   private final ArgumentReader arguments;
   private final QueryOptions options;
+  private final boolean shortKeysFirst;
+  private final List<Bytes> filters = new ArrayList<>();
   private @Nullable Bytes textAlias;
   private @Nullable Bytes vectorAlias;
   private @Nullable Bytes combinedAlias;
-  private @Nullable Bytes filter;
   private int k = 10;
   private int efRuntime;
 
@@ -53,12 +56,16 @@ final class HybridParser {
     this.definition = definition;
     this.arguments = arguments;
     this.options = options;
+    shortKeysFirst = options.defaults().version().supportsRedis8Forms();
   }
 
   Aggregation parse() {
+    readSubqueryCount();
     expect("SEARCH");
     Bytes text = arguments.bytes("SEARCH");
-    while (arguments.nextIs("SCORER") || arguments.nextIs("YIELD_SCORE_AS")) {
+    while (arguments.nextIs("SCORER")
+        || arguments.nextIs(QueryOptions.TANH_FACTOR)
+        || arguments.nextIs("YIELD_SCORE_AS")) {
       if (!options.read(arguments)) {
         textAlias = readAlias();
       }
@@ -82,13 +89,27 @@ final class HybridParser {
                 options.scorer(),
                 null,
                 window)
-            .unitedWith(vectorSelection(field, vector));
+            .with(Selection.Option.SHORT_KEYS_FIRST, shortKeysFirst)
+            .unitedWith(
+                vectorSelection(field, vector)
+                    .with(Selection.Option.SHORT_KEYS_FIRST, shortKeysFirst));
     var loader = new RowLoader(definition, options.returnsAllMatches(), true);
     var pipeline = new Pipeline(loader);
     pipeline.fuse(fusion(loader, ((FieldType.Vector) field.type()).metric(), steps.loads()));
     steps.addTo(pipeline);
-    pipeline.limitByDefault(DEFAULT_ROWS);
-    return new Aggregation(selection, options.timeoutMs(), loader, pipeline);
+    if (steps.cursor() == null) {
+      pipeline.limitByDefault(DEFAULT_ROWS);
+    }
+    return new Aggregation(selection, options, loader, pipeline, steps.cursor());
+  }
+
+  private void readSubqueryCount() {
+    if (arguments.nextIsInteger()) {
+      options.defaults().requireRedis8Forms("The number of subqueries");
+      if (arguments.number("FT.HYBRID") != SUBQUERIES) {
+        throw SearchErrors.of("FT.HYBRID currently supports only two subqueries");
+      }
+    }
   }
 
   private void expect(String keyword) {
@@ -122,7 +143,7 @@ final class HybridParser {
       }
     }
     while (true) {
-      if (filter == null && arguments.accept("FILTER")) {
+      if ((filters.isEmpty() || isAtFurtherFilter()) && arguments.accept("FILTER")) {
         readFilter();
       } else if (arguments.nextIs("YIELD_SCORE_AS")) {
         vectorAlias = readAlias();
@@ -132,8 +153,15 @@ final class HybridParser {
     }
   }
 
-  /** Reads a count, and so many arguments as pairs of a name and a value. */
+  /**
+   * Reads a count, and so many arguments as pairs of a name and a value. Some clients omit a count
+   * of 0.
+   */
   private void readBlock(String name, Runnable readOption) {
+    if (!arguments.nextIsInteger()) {
+      options.defaults().requireRedis8Forms(name + " without a count");
+      return;
+    }
     int count = arguments.count(name);
     if (count % 2 != 0) {
       throw ArgumentReader.badArguments(name, "Expected pairs of a name and a value");
@@ -167,7 +195,17 @@ final class HybridParser {
   private void readFilter() {
     Bytes first = arguments.bytes("FILTER");
     boolean isCount = first.length() == 1 && Character.isDigit(first.array()[0]);
-    filter = isCount ? arguments.bytes("FILTER") : first;
+    filters.add(isCount ? arguments.bytes("FILTER") : first);
+  }
+
+  /** Jedis can send several. A further one is a step, unless VSIM or COMBINE goes on after it. */
+  private boolean isAtFurtherFilter() {
+    int after = 0;
+    while (after < 2 * MAX_FILTERS && arguments.isAhead(after, "FILTER")) {
+      after += 2;
+    }
+    return (arguments.isAhead(after, "COMBINE") || arguments.isAhead(after, "YIELD_SCORE_AS"))
+        && options.defaults().version().supportsRedis8Forms();
   }
 
   /** Accepts an option that tunes RediSearch's algorithms and has no effect here. */
@@ -251,7 +289,7 @@ final class HybridParser {
   private Selection vectorSelection(Field field, Bytes argument) {
     var type = (FieldType.Vector) field.type();
     Bytes vector = vectorOf(argument, type);
-    Query allowed = filter == null ? new Query.All() : parseFilter(filter, "FILTER");
+    Query allowed = allowedByFilters();
     if (Double.isNaN(radius)) {
       var knn =
           new Selection.Knn(
@@ -266,6 +304,15 @@ final class HybridParser {
         null,
         new Selection.SortBy(DISTANCE, true),
         window);
+  }
+
+  private Query allowedByFilters() {
+    List<Query> parsed = filters.stream().map(text -> parseFilter(text, "FILTER")).toList();
+    return switch (parsed.size()) {
+      case 0 -> new Query.All();
+      case 1 -> parsed.getFirst();
+      default -> new Query.And(parsed, -1, false);
+    };
   }
 
   private int vectorCount() {
@@ -312,7 +359,7 @@ final class HybridParser {
     yieldAs(textAlias, text.slots(), loader);
     yieldAs(vectorAlias, vector.slots(), loader);
     yieldAs(combinedAlias, combined, loader);
-    return new Fusion(method, text, vector, combined);
+    return new Fusion(method, text, vector, combined, shortKeysFirst);
   }
 
   private void yieldAs(@Nullable Bytes alias, List<Integer> slots, RowLoader loader) {

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One shard's committed index definitions and aliases. Shard thread only. */
+/**
+ * One shard's index definitions and aliases, including those that a primary has logged itself and
+ * has yet to commit. Shard thread only.
+ */
 public final class Definitions {
   private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
 
@@ -38,7 +41,7 @@ public final class Definitions {
   }
 
   /**
-   * Starts to follow a shard's catalog. Both listeners run inside a commit or a load.
+   * Starts to follow a shard's catalog. Both listeners run inside a command, commit or load.
    *
    * @param defined receives each new or altered definition
    * @param dropped receives the name of an index that is gone, also before another one replaces it
@@ -46,7 +49,7 @@ public final class Definitions {
   public static Definitions follow(
       CatalogTable table, Consumer<IndexDefinition> defined, Consumer<String> dropped) {
     Definitions definitions = new Definitions(table, defined, dropped);
-    table.listen(INDEXES, definitions::changed);
+    table.listenToNewest(INDEXES, definitions::changed);
     return definitions;
   }
 
@@ -71,7 +74,7 @@ public final class Definitions {
    * @throws CommandError if this release cannot read its definition
    */
   public @Nullable IndexDefinition find(String nameOrAlias) {
-    String name = resolve(table::get, nameOrAlias);
+    String name = resolve(table::newest, nameOrAlias);
     if (name == null) {
       return null;
     }
@@ -80,6 +83,17 @@ public final class Definitions {
       throw unreadable(name);
     }
     return index;
+  }
+
+  /** Whether {@link #find} gives an answer that may yet be lost. */
+  public boolean isUncommitted(String nameOrAlias) {
+    return table.hasProposals()
+        && !stored(table::get, nameOrAlias).equals(stored(table::newest, nameOrAlias));
+  }
+
+  private static String stored(Entries entries, String nameOrAlias) {
+    String name = resolve(entries, nameOrAlias);
+    return name == null ? "" : entries.get(INDEXES, name);
   }
 
   /** Returns a hash that is the same on all nodes, and changes with FT.ALTER. */

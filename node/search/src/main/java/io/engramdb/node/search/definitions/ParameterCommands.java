@@ -36,7 +36,8 @@ public final class ParameterCommands implements CommandFamily {
           "MINPREFIX", SearchParameters.MIN_PREFIX,
           "MAXEXPANSIONS", SearchParameters.MAX_EXPANSIONS,
           "MAXPREFIXEXPANSIONS", SearchParameters.MAX_EXPANSIONS,
-          "MAXSEARCHRESULTS", SearchParameters.MAX_RESULTS);
+          "MAXSEARCHRESULTS", SearchParameters.MAX_RESULTS,
+          "BM25STD_TANH_FACTOR", SearchParameters.TANH_FACTOR);
 
   private static final Map<String, String> FIXED =
       Map.of(

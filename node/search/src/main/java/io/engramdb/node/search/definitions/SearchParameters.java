@@ -14,6 +14,7 @@ public record SearchParameters(Configuration configuration) {
   static final String MIN_PREFIX = "search-min-prefix";
   static final String MAX_EXPANSIONS = "search-max-prefix-expansions";
   static final String MAX_RESULTS = "search-max-search-results";
+  static final String TANH_FACTOR = "search-bm25std-tanh-factor";
   private static final String RESP3_REPLIES = "search-resp3-replies";
 
   /** An offset and a count of this size still add up to an int. */
@@ -41,6 +42,10 @@ public record SearchParameters(Configuration configuration) {
         .since(FeatureVersion.CLOCK_STEPS)
         .tunable()
         .clusterWide();
+    t.integer(TANH_FACTOR, QueryLimits.STANDARD.tanhFactor(), 1, QueryLimits.MAX_TANH_FACTOR)
+        .since(FeatureVersion.EXTENDED_TRANSACTIONS)
+        .tunable()
+        .clusterWide();
     t.oneOf(RESP3_REPLIES, "auto", "auto", "maps", "arrays").tunable().clusterWide();
   }
 
@@ -59,7 +64,8 @@ public record SearchParameters(Configuration configuration) {
     return new QueryLimits(
         (int) configuration.number(MIN_PREFIX),
         expansions == 0 ? QueryLimits.UNLIMITED : Math.clamp(expansions, 1, QueryLimits.UNLIMITED),
-        results < 0 ? MOST_RESULTS : Math.clamp(results, 0, MOST_RESULTS));
+        results < 0 ? MOST_RESULTS : Math.clamp(results, 0, MOST_RESULTS),
+        (int) configuration.number(TANH_FACTOR));
   }
 
   public Resp3Replies resp3Replies() {

@@ -122,11 +122,11 @@ public final class SynonymCommands implements CommandFamily {
     CatalogTable table = context.keyspaces().catalog();
     Flavor flavor = Flavor.of(context.client());
     String asked = args.bytes(1).toString();
-    String name = Definitions.resolve(table::get, asked);
+    String name = Definitions.resolve(table::newest, asked);
     if (name == null || context.client().database != 0) {
       throw flavor.noSuchIndex(asked, context.client().database, DefinitionEdit.NO_INDEX);
     }
-    IndexDefinition index = StoredDefinition.decode(name, table.get(Definitions.INDEXES, name));
+    IndexDefinition index = StoredDefinition.decode(name, table.newest(Definitions.INDEXES, name));
     if (index == null) {
       throw Definitions.unreadable(name);
     }

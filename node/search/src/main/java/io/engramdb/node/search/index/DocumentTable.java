@@ -124,6 +124,10 @@ final class DocumentTable implements Saveable {
     return keyCodes.get(document);
   }
 
+  int keyLength(int document) {
+    return keys.strings().length(document);
+  }
+
   int compareKeys(int document, int other, Meter meter) {
     int order = Long.compare(keyCode(document), keyCode(other));
     if (order != 0) {

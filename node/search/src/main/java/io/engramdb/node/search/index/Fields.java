@@ -197,6 +197,13 @@ final class Fields implements Saveable {
     return Arrays.stream(indexes).mapToLong(FieldIndex::records).sum();
   }
 
+  long shapeBytes() {
+    return Arrays.stream(indexes)
+        .filter(ShapeField.class::isInstance)
+        .mapToLong(FieldIndex::heapBytes)
+        .sum();
+  }
+
   long heapBytes() {
     long bytes = 0;
     for (int i = 0; i < indexes.length; i++) {

@@ -345,7 +345,8 @@ public final class Index {
         lastFailure,
         definition.fields().stream()
             .map(field -> (long) table.size() - fields.missing(field).size())
-            .toList());
+            .toList(),
+        fields.shapeBytes());
   }
 
   /** Takes time only for each field, not for each document. */

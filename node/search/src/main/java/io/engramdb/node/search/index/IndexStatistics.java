@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param invertedBytes the heap of those indexes
  * @param failures how often a value excluded its document, or could not be made searchable
  * @param fieldSizes by field number, the documents that have the field; empty if unknown
+ * @param shapeBytes the heap of the shapes, which the inverted bytes include; 0 if unknown
  */
 public record IndexStatistics(
     long documents,
@@ -28,10 +29,11 @@ public record IndexStatistics(
     long totalBytes,
     long failures,
     @Nullable Failure lastFailure,
-    List<Long> fieldSizes) {
+    List<Long> fieldSizes,
+    long shapeBytes) {
 
   public static final IndexStatistics EMPTY =
-      new IndexStatistics(0, 0, 0, 0, 0, 0, 0, 0, null, List.of());
+      new IndexStatistics(0, 0, 0, 0, 0, 0, 0, 0, null, List.of(), 0);
 
   /** Why a document was excluded. The message is one line, and both parts are of bounded length. */
   public record Failure(String message, Bytes key) {
@@ -55,10 +57,11 @@ public record IndexStatistics(
         lastFailure != null ? lastFailure : other.lastFailure,
         IntStream.range(0, Math.min(fieldSizes.size(), other.fieldSizes.size()))
             .mapToObj(field -> fieldSizes.get(field) + other.fieldSizes.get(field))
-            .toList());
+            .toList(),
+        shapeBytes + other.shapeBytes);
   }
 
-  public IndexStatistics withFieldSizes(List<Long> sizes) {
+  public IndexStatistics withFieldSizes(List<Long> sizes, long ofShapesBytes) {
     return new IndexStatistics(
         documents,
         maxDocumentId,
@@ -69,7 +72,8 @@ public record IndexStatistics(
         totalBytes,
         failures,
         lastFailure,
-        sizes);
+        sizes,
+        ofShapesBytes);
   }
 
   /** Writes the form in which shards exchange it, without the sizes of the fields. */
@@ -99,7 +103,8 @@ public record IndexStatistics(
         in.readLong(),
         in.readLong(),
         in.readBoolean() ? readFailure(in) : null,
-        List.of());
+        List.of(),
+        0);
   }
 
   private static Failure readFailure(DataInput in) throws IOException {

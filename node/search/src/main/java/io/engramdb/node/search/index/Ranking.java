@@ -34,6 +34,7 @@ final class Ranking {
   private final int matchCount;
   private final Map<String, Distances> distances;
   private final IntToDoubleFunction scores;
+  private final boolean shortKeysFirst;
   private final Meter meter;
 
   /** Never closed, because the hits outlive the selection. */
@@ -49,11 +50,13 @@ final class Ranking {
       RoaringBitmap matches,
       Map<String, Distances> distances,
       IntToDoubleFunction scores,
+      boolean shortKeysFirst,
       Meter meter) {
     this.table = table;
     this.matches = matches;
     this.distances = distances;
     this.scores = scores;
+    this.shortKeysFirst = shortKeysFirst;
     this.meter = meter;
     matchCount = matches.getCardinality();
     hitMemory = new Meter(meter.budget);
@@ -116,6 +119,9 @@ final class Ranking {
   }
 
   private int[] firstByKey(int count) {
+    if (shortKeysFirst) {
+      return top(matches, count, table::keyLength, this::compareKeys).documents();
+    }
     if (isWalkShort(count)) {
       meter.reserve((long) Integer.BYTES * count);
       int[] first = new int[count];
@@ -156,7 +162,8 @@ final class Ranking {
   }
 
   private int compareKeys(int document, int other) {
-    return table.compareKeys(document, other, meter);
+    int order = shortKeysFirst ? table.keyLength(document) - table.keyLength(other) : 0;
+    return order != 0 ? order : table.compareKeys(document, other, meter);
   }
 
   private double score(int document) {

@@ -10,6 +10,7 @@ import io.engramdb.node.search.text.FinalScore;
 import io.engramdb.node.search.text.ScoreLines;
 import io.engramdb.node.search.text.TextSearch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,14 +74,37 @@ final class ScoreExplainer {
     meter.step();
     return switch (query) {
       case Query.TextQuery words -> lines.text(words, document, weight);
-      case Query.And and -> group(and.children(), false, document, weight);
-      case Query.Or or -> group(or.children(), true, document, weight);
+      case Query.And and -> group(operands(and), false, document, weight);
+      case Query.Or or -> group(operands(or), true, document, weight);
       case Query.Weighted weighted ->
           ranked(weighted.child(), document, weight * weighted.weight());
       case Query.Optionally optional ->
           matches(optional.child(), document) ? ranked(optional.child(), document, weight) : null;
       default -> null;
     };
+  }
+
+  /**
+   * The operands of an intersection or union as RediSearch shows them. It extends a group of the
+   * same kind if that is the first operand, or from dialect 2 on the second. An intersection lists
+   * the remaining ones first.
+   */
+  private List<Query> operands(Query group) {
+    List<Query> operands = new ArrayList<>();
+    int joinable = selection.has(Selection.Option.EXPLAINS_DIALECT_1) ? 1 : 2;
+    for (Query child : group instanceof Query.And and ? and.children() : ((Query.Or) group).children()) {
+      meter.step();
+      if (operands.size() < joinable && child.getClass() == group.getClass()) {
+        operands.addAll(operands(child));
+        joinable = 0;
+      } else {
+        operands.add(child);
+      }
+    }
+    if (group instanceof Query.And) {
+      operands.sort(Comparator.comparing(each -> !(each instanceof Query.And)));
+    }
+    return operands;
   }
 
   private @Nullable Explanation group(

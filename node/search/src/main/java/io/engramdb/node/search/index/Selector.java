@@ -96,8 +96,9 @@ final class Selector {
     if (count == 0) {
       return new Hits(total, List.of());
     }
-    Ranking ranking =
-        new Ranking(table, matches, distances, normalized(finalScores(filtered), matches), meter);
+    IntToDoubleFunction scores = normalized(finalScores(filtered), matches);
+    boolean shortKeysFirst = selection.has(Selection.Option.SHORT_KEYS_FIRST);
+    Ranking ranking = new Ranking(table, matches, distances, scores, shortKeysFirst, meter);
     List<Hit> hits = first(count, ranking, nearest);
     if (selection.explains() && scorer != null) {
       hits =
@@ -164,7 +165,7 @@ final class Selector {
 
   private IntToDoubleFunction normalized(IntToDoubleFunction scores, RoaringBitmap matches) {
     Normalization normalization = scorer == null ? Normalization.NONE : selection.normalization();
-    return switch (normalization) {
+    return switch (normalization.kind()) {
       case NONE -> scores;
       case TANH -> document -> normalization.apply(scores.applyAsDouble(document), 0);
       case BY_HIGHEST -> {

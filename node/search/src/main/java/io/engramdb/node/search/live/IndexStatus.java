@@ -1,5 +1,6 @@
 package io.engramdb.node.search.live;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.search.index.IndexStatistics;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -32,8 +33,8 @@ public record IndexStatus(
         failure != null ? failure : other.failure);
   }
 
-  /** Writes the form in which shards exchange it. The extended one ends with the fields' sizes. */
-  public void writeTo(DataOutput out, boolean extended) throws IOException {
+  /** Writes the form in which shards exchange it. Later versions append to it. */
+  public void writeTo(DataOutput out, FeatureVersion version) throws IOException {
     statistics.writeTo(out);
     out.writeBoolean(backfilling);
     out.writeDouble(progress);
@@ -42,25 +43,29 @@ public record IndexStatus(
     if (failure != null) {
       out.writeUTF(failure);
     }
-    if (extended) {
+    if (version.supportsExtendedSearch()) {
       out.writeInt(statistics.fieldSizes().size());
       for (long size : statistics.fieldSizes()) {
         out.writeLong(size);
       }
     }
+    if (version.supportsRedis8Forms()) {
+      out.writeLong(statistics.shapeBytes());
+    }
   }
 
-  public static IndexStatus readFrom(DataInput in, boolean extended) throws IOException {
+  public static IndexStatus readFrom(DataInput in, FeatureVersion version) throws IOException {
     IndexStatistics statistics = IndexStatistics.readFrom(in);
     boolean backfilling = in.readBoolean();
     double progress = in.readDouble();
     long unlinked = in.readLong();
     String failure = in.readBoolean() ? in.readUTF() : null;
     List<Long> sizes = new ArrayList<>();
-    for (int left = extended ? in.readInt() : 0; left > 0; left--) {
+    for (int left = version.supportsExtendedSearch() ? in.readInt() : 0; left > 0; left--) {
       sizes.add(in.readLong());
     }
+    long shapeBytes = version.supportsRedis8Forms() ? in.readLong() : 0;
     return new IndexStatus(
-        statistics.withFieldSizes(sizes), backfilling, progress, unlinked, failure);
+        statistics.withFieldSizes(sizes, shapeBytes), backfilling, progress, unlinked, failure);
   }
 }

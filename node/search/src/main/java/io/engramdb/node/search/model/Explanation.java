@@ -15,7 +15,7 @@ public record Explanation(double score, String text, List<Explanation> parts) {
   /** Explains {@link Normalization#apply} of this score. */
   public Explanation normalized(Normalization how, double highest) {
     double result = how.apply(score, highest);
-    return switch (how) {
+    return switch (how.kind()) {
       case NONE -> this;
       case BY_HIGHEST ->
           of(
@@ -29,7 +29,8 @@ public record Explanation(double score, String text, List<Explanation> parts) {
           of(
               result,
               List.of(this),
-              "Final Normalized BM25 : tanh(stretch factor 1/4 * Final BM25 %.2f)",
+              "Final Normalized BM25 : tanh(stretch factor 1/%d * Final BM25 %.2f)",
+              how.tanhFactor(),
               score);
     };
   }

@@ -1,6 +1,8 @@
 package io.engramdb.node.search.model;
 
 import io.engramdb.node.base.Bytes;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,17 @@ public record Selection(
     Normalization normalization,
     @Nullable KeyPage page,
     @Nullable Selection united,
-    boolean explains) {
+    Set<Option> options) {
+
+  /** What a selection does beyond finding its hits. */
+  public enum Option {
+    /** Gives each hit an {@link Explanation}, if there is a scorer. */
+    EXPLAINS,
+    /** The explanation follows a query of dialect 1, which joins fewer nested groups. */
+    EXPLAINS_DIALECT_1,
+    /** Of tied hits, those with shorter keys come first, so numbered keys are in their order. */
+    SHORT_KEYS_FIRST
+  }
 
   public Selection(
       Query filter,
@@ -33,32 +45,45 @@ public record Selection(
       @Nullable Scorer scorer,
       @Nullable SortBy sortBy,
       int limit) {
-    this(filter, knn, language, scorer, sortBy, limit, Normalization.NONE, null, null, false);
+    this(filter, knn, language, scorer, sortBy, limit, Normalization.NONE, null, null, Set.of());
   }
 
   public Selection withLimit(int hits) {
     return new Selection(
-        filter, knn, language, scorer, sortBy, hits, normalization, page, united, explains);
+        filter, knn, language, scorer, sortBy, hits, normalization, page, united, options);
   }
 
   public Selection normalized(Normalization how) {
-    return new Selection(filter, knn, language, scorer, sortBy, limit, how, page, united, explains);
+    return new Selection(filter, knn, language, scorer, sortBy, limit, how, page, united, options);
   }
 
   public Selection paged(KeyPage keys) {
     return new Selection(
-        filter, knn, language, scorer, null, limit, normalization, keys, united, explains);
+        filter, knn, language, scorer, null, limit, normalization, keys, united, options);
   }
 
   public Selection unitedWith(Selection other) {
     return new Selection(
-        filter, knn, language, scorer, sortBy, limit, normalization, page, other, explains);
+        filter, knn, language, scorer, sortBy, limit, normalization, page, other, options);
   }
 
-  /** Gives each hit an {@link Explanation}, if there is a scorer. */
-  public Selection explaining(boolean on) {
+  /** Adds an option, if it is on. */
+  public Selection with(Option option, boolean on) {
+    if (!on) {
+      return this;
+    }
+    Set<Option> more = EnumSet.of(option);
+    more.addAll(options);
     return new Selection(
-        filter, knn, language, scorer, sortBy, limit, normalization, page, united, on);
+        filter, knn, language, scorer, sortBy, limit, normalization, page, united, more);
+  }
+
+  public boolean has(Option option) {
+    return options.contains(option);
+  }
+
+  public boolean explains() {
+    return has(Option.EXPLAINS);
   }
 
   /**

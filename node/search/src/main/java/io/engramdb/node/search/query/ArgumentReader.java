@@ -46,13 +46,22 @@ public final class ArgumentReader {
     return position < args.count();
   }
 
+  public boolean nextIsInteger() {
+    return hasNext() && args.longOr(position, Long.MIN_VALUE) != Long.MIN_VALUE;
+  }
+
   public int remaining() {
     return args.count() - position;
   }
 
   /** Whether the next argument is this keyword, in any case. */
   public boolean nextIs(String upperCase) {
-    return hasNext() && args.is(position, upperCase);
+    return isAhead(0, upperCase);
+  }
+
+  /** Whether a keyword follows after that many other arguments. */
+  public boolean isAhead(int distance, String upperCase) {
+    return distance < remaining() && args.is(position + distance, upperCase);
   }
 
   /** Consumes the next argument if it is this keyword, in any case. */

@@ -4,6 +4,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.IndexDefinition;
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.model.Normalization;
+import io.engramdb.node.search.model.QueryLimits;
 import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.SearchErrors;
 import java.util.HashMap;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The arguments that FT.SEARCH and FT.AGGREGATE share. Only {@link #read} changes them. */
 public final class QueryOptions {
-  private static final int MAX_DIALECT = 4;
+  public static final int MAX_DIALECT = 4;
+  public static final String TANH_FACTOR = "BM25STD_TANH_FACTOR";
   private static final List<String> UNSUPPORTED =
       List.of("PAYLOAD", "WITHPAYLOADS", "EXPLAINSCORE");
 
@@ -26,7 +28,8 @@ public final class QueryOptions {
   private final QueryDefaults defaults;
   private int dialect;
   private Scorer scorer;
-  private Normalization normalization = Normalization.NONE;
+  private Normalization.Kind normalization = Normalization.Kind.NONE;
+  private int tanhFactor;
   private Language language;
   private long timeoutMs = -1;
   private boolean verbatim;
@@ -36,12 +39,13 @@ public final class QueryOptions {
   private int slop = -1;
   private boolean inOrder;
   private List<Bytes> inFields = List.of();
-  private List<Bytes> inKeys = List.of();
+  private @Nullable List<Bytes> inKeys;
 
   public QueryOptions(IndexDefinition definition, QueryDefaults defaults) {
     this.defaults = defaults;
     dialect = defaults.dialect();
     scorer = defaults.scorer();
+    tanhFactor = defaults.limits().tanhFactor();
     language = definition.language();
   }
 
@@ -62,6 +66,9 @@ public final class QueryOptions {
       keepsStopWords = true;
     } else if (arguments.accept("SCORER")) {
       readScorer(QueryErrors.excerpt(arguments.bytes("SCORER")));
+    } else if (arguments.accept(TANH_FACTOR)) {
+      defaults.requireRedis8Forms(TANH_FACTOR);
+      tanhFactor = (int) arguments.integer(TANH_FACTOR, 1, QueryLimits.MAX_TANH_FACTOR);
     } else if (arguments.accept("LANGUAGE")) {
       language = languageNamed(QueryErrors.excerpt(arguments.bytes("LANGUAGE")));
     } else if (arguments.accept("SLOP")) {
@@ -116,14 +123,14 @@ public final class QueryOptions {
   private void readScorer(String name) {
     normalization =
         switch (name.toUpperCase(Locale.ROOT)) {
-          case "BM25STD.NORM" -> Normalization.BY_HIGHEST;
-          case "BM25STD.TANH" -> Normalization.TANH;
-          default -> Normalization.NONE;
+          case "BM25STD.NORM" -> Normalization.Kind.BY_HIGHEST;
+          case "BM25STD.TANH" -> Normalization.Kind.TANH;
+          default -> Normalization.Kind.NONE;
         };
-    if (normalization != Normalization.NONE) {
+    if (normalization != Normalization.Kind.NONE) {
       defaults.requireExtended("SCORER " + name);
     }
-    scorer = normalization == Normalization.NONE ? scorerNamed(name) : Scorer.BM25STD;
+    scorer = normalization == Normalization.Kind.NONE ? scorerNamed(name) : Scorer.BM25STD;
   }
 
   private static Scorer scorerNamed(String name) {
@@ -191,7 +198,7 @@ public final class QueryOptions {
   }
 
   public Normalization normalization() {
-    return normalization;
+    return new Normalization(normalization, tanhFactor);
   }
 
   public Language language() {
@@ -223,7 +230,10 @@ public final class QueryOptions {
     return inFields;
   }
 
-  List<Bytes> inKeys() {
-    return inKeys;
+  /** Null allows all keys. Release 0.4 does so for an empty list too. */
+  @Nullable List<Bytes> inKeys() {
+    boolean ignored =
+        inKeys != null && inKeys.isEmpty() && !defaults.version().supportsRedis8Forms();
+    return ignored ? null : inKeys;
   }
 }

@@ -89,7 +89,7 @@ public final class QueryParser {
       throw scanner.syntaxError();
     }
     List<Bytes> keys = context.options.inKeys();
-    if (!keys.isEmpty()) {
+    if (keys != null) {
       filter = new Query.And(List.of(filter, new Query.Keys(keys)), -1, false);
     }
     return new ParsedQuery(filter, knn, vectors.distanceNames());

@@ -38,6 +38,7 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
   private final Projection projection;
   private final SearchReply layout;
   private final long timeoutMs;
+  private final int dialect;
   private final int pageStart;
   private final int pageEnd;
   private final int hitsWithoutContent;
@@ -52,17 +53,19 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
     Selection.SortBy sortBy = sortBy(arguments, definition, distanceNames);
     Field sortField = sortBy == null ? null : definition.field(sortBy.name());
     timeoutMs = arguments.options.timeoutMs();
+    dialect = arguments.options.dialect();
     pageStart = arguments.offset;
     pageEnd = arguments.offset + arguments.limit;
     hitsWithoutContent = 0;
     Normalization normalization = arguments.options.normalization();
     // In any other order, the rows need not include the best one.
     normalizesMerged =
-        normalization == Normalization.BY_HIGHEST && sortBy == null && query.knn() == null;
+        normalization.needsHighest() && sortBy == null && query.knn() == null;
     selection =
         selection(arguments, definition, query, sortBy)
             .normalized(normalizesMerged ? Normalization.NONE : normalization)
-            .explaining(arguments.explainsScores);
+            .with(Selection.Option.EXPLAINS, arguments.explainsScores)
+            .with(Selection.Option.EXPLAINS_DIALECT_1, arguments.explainsScores && dialect == 1);
     projection = new Projection(arguments, definition, distanceNames, sortField, reserve);
     layout =
         new SearchReply(
@@ -78,6 +81,7 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
     projection = other.projection;
     layout = other.layout;
     timeoutMs = other.timeoutMs;
+    dialect = other.dialect;
     pageStart = other.pageStart;
     pageEnd = other.pageEnd;
     hitsWithoutContent = pageStart;
@@ -198,6 +202,10 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
   @Override
   public boolean buildsInLinearTime() {
     return projection.takesLinearTime();
+  }
+
+  public int dialect() {
+    return dialect;
   }
 
   @Override

@@ -12,37 +12,47 @@ import io.engramdb.node.command.ReplyWriter;
  */
 public record Profile(long parsingNanos, long totalNanos, int shards) {
   private static final double NANOS_PER_MS = 1e6;
+  private static final int FIELDS = 4;
 
   /** Calls {@code writeResults} at the place of the search's own reply. */
   public void reply(ReplyWriter reply, ReplyShape shape, Runnable writeResults) {
-    boolean maps = shape == ReplyShape.MAPS;
-    if (maps) {
+    if (shape == ReplyShape.MAPS) {
       reply.map(2);
       reply.simple("Results");
       writeResults.run();
       reply.simple("Profile");
-      reply.map(2);
-      reply.simple("Shards");
-      reply.array(0);
-      reply.simple("Coordinator");
-      reply.map(4);
+      writeSections(reply, shape);
     } else {
       reply.array(2);
       writeResults.run();
-      reply.array(4);
+      reply.array(FIELDS);
+      writeFields(reply, /* nested= */ true);
     }
-    name(reply, maps, "Total profile time");
+  }
+
+  /** Writes the profile alone, in the layout of Redis 8. */
+  public void writeSections(ReplyWriter reply, ReplyShape shape) {
+    shape.beginPairs(reply, 2);
+    reply.simple("Shards");
+    reply.array(0);
+    reply.simple("Coordinator");
+    shape.beginPairs(reply, FIELDS);
+    writeFields(reply, /* nested= */ false);
+  }
+
+  private void writeFields(ReplyWriter reply, boolean nested) {
+    name(reply, nested, "Total profile time");
     reply.real((double) totalNanos / NANOS_PER_MS);
-    name(reply, maps, "Parsing time");
+    name(reply, nested, "Parsing time");
     reply.real((double) parsingNanos / NANOS_PER_MS);
-    name(reply, maps, "Execution time");
+    name(reply, nested, "Execution time");
     reply.real((double) (totalNanos - parsingNanos) / NANOS_PER_MS);
-    name(reply, maps, "Shards queried");
+    name(reply, nested, "Shards queried");
     reply.integer(shards);
   }
 
-  private static void name(ReplyWriter reply, boolean inMap, String name) {
-    if (!inMap) {
+  private static void name(ReplyWriter reply, boolean nested, String name) {
+    if (nested) {
       reply.array(2);
     }
     reply.simple(name);

@@ -11,4 +11,13 @@ public enum ReplyShape {
   public static ReplyShape of(ReplyWriter reply) {
     return reply.protocol() == 3 ? MAPS : ARRAYS;
   }
+
+  /** Begins a map, or a flat array of its names and values. */
+  public void beginPairs(ReplyWriter reply, int pairs) {
+    if (this == MAPS) {
+      reply.map(pairs);
+    } else {
+      reply.array(2 * pairs);
+    }
+  }
 }

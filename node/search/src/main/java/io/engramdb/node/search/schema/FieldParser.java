@@ -78,6 +78,10 @@ final class FieldParser {
 
   private FieldType shape() {
     readFlags(NUMBER_FLAGS);
+    if (in.isAhead(1, "FLAT") || in.isAhead(1, "SPHERICAL")) {
+      // node-redis names the option.
+      in.accept("COORD_SYSTEM");
+    }
     boolean flat = !in.accept("SPHERICAL") && in.accept("FLAT");
     readFlags(NUMBER_FLAGS);
     return new FieldType.GeoShape(!flat);

@@ -34,6 +34,10 @@ final class SchemaArguments {
     return distance < remaining() && args.is(position + distance, keyword);
   }
 
+  boolean isAtInteger() {
+    return remaining() > 0 && args.longOr(position, Long.MIN_VALUE) != Long.MIN_VALUE;
+  }
+
   /** Consumes the next argument if it is this upper-case keyword. */
   boolean accept(String keyword) {
     boolean found = isAhead(0, keyword);

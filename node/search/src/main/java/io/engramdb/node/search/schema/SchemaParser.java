@@ -127,6 +127,10 @@ public final class SchemaParser {
     Option option = in.acceptAny(EnumSet.allOf(Option.class));
     if (option != null) {
       options.add(option);
+      // go-redis adds a number. The limit of fields is the same without it.
+      if (option == Option.MAXTEXTFIELDS && in.isAtInteger()) {
+        in.integer("MAXTEXTFIELDS", 1, Integer.MAX_VALUE);
+      }
     } else if (in.accept("ON")) {
       keyType = in.constant("ON", KeyType.values());
     } else if (in.accept("PREFIX")) {

@@ -72,6 +72,11 @@ final class VectorParser {
       efRuntime = (int) in.integer(subject("efRuntime"), 1, MAX_EF_RUNTIME);
     } else if (graph && in.accept("EPSILON")) {
       in.number(subject("epsilon"));
+    } else if (graph && in.accept("RERANK")) {
+      // Candidates are always ranked by their exact distances.
+      if (!in.accept("TRUE") && !in.accept("FALSE")) {
+        throw SearchErrors.of("Bad arguments for RERANK: Expected TRUE or FALSE");
+      }
     } else {
       throw SearchErrors.of("Bad arguments for algorithm " + algorithm + ": " + in.quote());
     }

@@ -3,7 +3,7 @@ package io.engramdb.node.search.spelling;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
-import io.engramdb.node.engine.CatalogTable;
+import io.engramdb.node.engine.CatalogKind;
 import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.FieldUse;
 import io.engramdb.node.search.model.IndexDefinition;
@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ public final class SpellCheck {
   /** The index has only single characters of such text, and no words to compare it with. */
   private final boolean skipsChinese;
 
+  /** Release 0.4 counts only the documents that have a word in the queried fields. */
+  private final boolean countsAllFields;
+
   private int distance = 1;
 
   /**
@@ -70,13 +74,14 @@ public final class SpellCheck {
       Args args,
       IndexDefinition index,
       QueryDefaults defaults,
-      CatalogTable catalog,
+      BiFunction<CatalogKind, String, String> catalog,
       LongConsumer reserve) {
     ArgumentReader arguments = new ArgumentReader(args, QUERY, reserve);
     Bytes text = arguments.bytes("QUERY");
     options = new QueryOptions(index, defaults);
     options.keepWordsAsWritten();
     skipsChinese = index.mayHaveChinese();
+    countsAllFields = defaults.version().supportsRedis8Forms();
     while (arguments.hasNext()) {
       if (!isAtOption(arguments)) {
         throw arguments.unknownArgument();
@@ -97,7 +102,7 @@ public final class SpellCheck {
     return OPTIONS.stream().anyMatch(arguments::nextIs);
   }
 
-  private void readDictionary(ArgumentReader arguments, CatalogTable catalog) {
+  private void readDictionary(ArgumentReader arguments, BiFunction<CatalogKind, String, String> catalog) {
     boolean includes = arguments.accept("INCLUDE");
     if (!includes && !arguments.accept("EXCLUDE")) {
       throw SearchErrors.of("bad format, TERMS needs INCLUDE or EXCLUDE, and a dictionary");
@@ -105,7 +110,7 @@ public final class SpellCheck {
     String name = Word.textOf(arguments.bytes("TERMS").array());
     Map<String, WordList> target = includes ? included : excluded;
     if (!target.containsKey(name)) {
-      WordList words = new StoredDictionary(catalog::get, name).words();
+      WordList words = new StoredDictionary(catalog, name).words();
       if (words.isEmpty()) {
         String shown = name.substring(0, Math.min(name.length(), 128));
         throw new CommandError("Dict", "does not exist: " + shown);
@@ -176,14 +181,20 @@ public final class SpellCheck {
             term.word(),
             distance,
             term.fields(),
-            (word, documents) -> {
-              meter.budget.reserve(WORD_BYTES);
-              similar.put(word, documents);
+            (word, inFields, anywhere) -> {
+              if (inFields > 0 || countsAllFields) {
+                meter.budget.reserve(WORD_BYTES);
+                similar.put(word, countsAllFields ? signed(anywhere, inFields > 0) : inFields);
+              }
             });
       }
       findings.add(new SpellingPart.Finding(correct, similar));
     }
     return new SpellingPart(vocabulary.documentCount(), findings);
+  }
+
+  private static long signed(long documents, boolean inQueriedFields) {
+    return inQueriedFields ? documents : -documents;
   }
 
   public Corrections merge(List<SpellingPart> parts, QueryBudget budget) {
@@ -205,14 +216,20 @@ public final class SpellCheck {
     return new Corrections(inOrder);
   }
 
+  /** Adds two counts of a {@link SpellingPart.Finding}. */
+  private static long sum(long first, long second) {
+    return signed(Math.abs(first) + Math.abs(second), first > 0 || second > 0);
+  }
+
   private Corrections.Misspelling misspelling(
       Bytes word, List<SpellingPart.Finding> findings, long documents, Meter meter) {
     Map<Bytes, Long> counts = new HashMap<>();
     for (SpellingPart.Finding finding : findings) {
       meter.step(1 + finding.similar().size());
       meter.reserve((long) WORD_BYTES * finding.similar().size());
-      finding.similar().forEach((similar, count) -> counts.merge(similar, count, Long::sum));
+      finding.similar().forEach((similar, count) -> counts.merge(similar, count, SpellCheck::sum));
     }
+    counts.values().removeIf(count -> count < 0);
     for (WordList dictionary : included.values()) {
       dictionary.forEachSimilar(
           word,

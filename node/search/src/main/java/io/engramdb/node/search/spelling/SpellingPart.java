@@ -17,7 +17,10 @@ import java.util.Map;
 public record SpellingPart(long documents, List<Finding> findings) {
   private static final int MAP_ENTRY_BYTES = 64;
 
-  /** Unless the term is correct, the words that resemble it and their numbers of documents. */
+  /**
+   * Unless the term is correct, the words that resemble it and their numbers of documents. A number
+   * is negated if this shard has the word only in other fields than the queried ones.
+   */
   public record Finding(boolean correct, Map<Bytes, Long> similar) {}
 
   public byte[] encode(QueryBudget budget) {

@@ -6,8 +6,11 @@ import static io.engramdb.node.command.KeyFlag.DELETE;
 import static io.engramdb.node.command.KeyFlag.RO;
 import static io.engramdb.node.command.KeyFlag.RW;
 import static io.engramdb.node.command.KeyFlag.UPDATE;
+import static io.engramdb.node.command.Replication.EFFECTS;
 import static io.engramdb.node.command.Replication.VERBATIM;
+import static java.util.Objects.requireNonNullElse;
 
+import io.engramdb.node.base.Bytes;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandError;
@@ -19,6 +22,7 @@ import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.KeyEvents;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.MemoryCost;
+import io.engramdb.node.command.OperationRecorder;
 import io.engramdb.node.command.RegionRule;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Traits;
@@ -52,12 +56,13 @@ public final class SuggestionCommands implements CommandFamily {
     List<KeySpec> read = List.of(KeySpec.key(1).with(RO, ACCESS));
     List<KeySpec> updated = List.of(KeySpec.key(1).with(RW, UPDATE));
     List<KeySpec> reduced = List.of(KeySpec.key(1).with(RW, DELETE));
+    RegionRule reported = RegionRule.reported(RegionRule.Update.ADJUSTS);
     RegionRule merged = RegionRule.sent(RegionRule.Update.ADJUSTS);
     table.group(CommandGroup.SEARCH, SuggestionValue.TYPE.requiredVersion());
     table
-        .write("ft.sugadd", SINCE, -4, updated, VERBATIM, SuggestionCommands::add)
+        .write("ft.sugadd", SINCE, -4, updated, EFFECTS, SuggestionCommands::add)
         .flags(DENYOOM)
-        .add(Traits.STORES, FOLDED.growing(), events("ft.sugadd"), merged);
+        .add(Traits.STORES, FOLDED.growing(), events("ft.sugadd"), reported);
     table
         .write("ft.sugdel", SINCE, 3, reduced, VERBATIM, SuggestionCommands::delete)
         .add(Traits.CHANGES, FOLDED, events("ft.sugdel"), merged);
@@ -88,7 +93,7 @@ public final class SuggestionCommands implements CommandFamily {
   /** {@code FT.SUGADD key text score [INCR] [PAYLOAD payload]}. */
   private static void add(ExecutionContext context, Args args, ReplyWriter reply) {
     boolean increments = false;
-    byte[] payload = Suggestion.NO_PAYLOAD;
+    byte[] payload = null;
     for (int word = 4; word < args.count(); word++) {
       if (args.is(word, "INCR")) {
         increments = true;
@@ -107,12 +112,21 @@ public final class SuggestionCommands implements CommandFamily {
     SuggestionValue value = key == null ? new SuggestionValue() : asSuggestions(key.value());
     // RediSearch ignores these two.
     if (score != 0 && args.length(2) > 0) {
-      Suggestion entry = new Suggestion(args.copy(2), score, payload);
+      Suggestion entry =
+          new Suggestion(args.copy(2), score, requireNonNullElse(payload, Suggestion.NO_PAYLOAD));
       Suggestion old = value.find(entry);
+      Args effect = args;
+      if (payload == null && old != null && old.payload.length > 0 && keepsPayloads(context)) {
+        entry = old.withScore(score);
+        effect = withPayload(context, args, old.payload);
+      }
       if (increments && old != null) {
         entry = incremented(entry, old.score);
       }
       requireRoom(context, value, entry.heapBytes() - (old == null ? 0 : old.heapBytes()));
+      if (context.operations() instanceof OperationRecorder operations) {
+        operations.report(effect);
+      }
       if (key != null) {
         context.db().edit(key);
       }
@@ -120,8 +134,28 @@ public final class SuggestionCommands implements CommandFamily {
       if (key == null) {
         context.db().add(args.array(), args.offset(1), args.length(1), value);
       }
+      context.effects().request(context.client().database, effect);
     }
     reply.integer(value.count());
+  }
+
+  /**
+   * In a log or from another region, a request without PAYLOAD removes the payload, as it does in
+   * release 0.4. The effect therefore names one that stays.
+   */
+  private static boolean keepsPayloads(ExecutionContext context) {
+    return !context.replaying() && context.keyspaces().features().current().supportsRedis8Forms();
+  }
+
+  private static Args withPayload(ExecutionContext context, Args args, byte[] payload) {
+    context.memory().reserve(FOLDED.copies() * (args.sizeBytes() + payload.length));
+    byte[][] words = new byte[args.count() + 2][];
+    for (int word = 0; word < args.count(); word++) {
+      words[word] = args.copy(word);
+    }
+    words[args.count()] = Bytes.utf8("PAYLOAD").array();
+    words[args.count() + 1] = payload;
+    return Args.of(words);
   }
 
   private static Suggestion incremented(Suggestion entry, float increment) {

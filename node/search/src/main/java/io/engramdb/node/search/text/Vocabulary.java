@@ -5,12 +5,17 @@ import io.engramdb.node.search.model.Field;
 import io.engramdb.node.search.model.Meter;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The folded words of an index's visible documents, for one thread, until the index changes. */
 public final class Vocabulary {
+  /** Receives a word, and how many documents have it in certain fields and in any. */
+  @FunctionalInterface
+  public interface Counted {
+    void accept(Bytes word, long inFields, long anywhere);
+  }
+
   private final TextIndex index;
   private final @Nullable RoaringBitmap visible;
   private final long documentCount;
@@ -40,12 +45,12 @@ public final class Vocabulary {
   }
 
   /**
-   * Passes the words within a Levenshtein distance, each with its number of documents.
+   * Passes the words within a Levenshtein distance, each with its numbers of documents.
    *
-   * @param fields where the words must occur; null for any TEXT field
+   * @param fields null for all TEXT fields
    */
   public void forEachSimilar(
-      Bytes word, int distance, @Nullable List<Field> fields, ObjLongConsumer<Bytes> action) {
+      Bytes word, int distance, @Nullable List<Field> fields, Counted action) {
     BitSet ordinals = index.fields.select(fields);
     wordsOf(index)
         .forEachSimilar(
@@ -53,9 +58,10 @@ public final class Vocabulary {
             distance,
             meter,
             term -> {
-              long documents = count(term, ordinals, Long.MAX_VALUE);
-              if (documents > 0) {
-                action.accept(Bytes.wrap(term.text), documents);
+              long anywhere = count(term, null, Long.MAX_VALUE);
+              if (anywhere > 0) {
+                long inFields = ordinals == null ? anywhere : count(term, ordinals, anywhere);
+                action.accept(Bytes.wrap(term.text), inFields, anywhere);
               }
             });
   }

@@ -1,10 +1,19 @@
 package io.engramdb.node.search.aggregate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.search.model.Flavor;
 import io.engramdb.node.search.model.QueryBudget;
+import io.engramdb.node.search.model.QueryLimits;
+import io.engramdb.node.search.model.Scorer;
 import io.engramdb.node.search.model.Value;
+import io.engramdb.node.search.query.QueryDefaults;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HybridTest {
   private static final int DOCUMENTS = 90;
   private static final String ORIGIN = " PARAMS 2 q AA";
+  private static final Comparator<String> SHORT_FIRST =
+      Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
   private final TestShards shards =
       new TestShards(3, "SCHEMA t TEXT g TAG v VECTOR FLAT 6 TYPE UINT8 DIM 2 DISTANCE_METRIC L2");
@@ -101,6 +112,44 @@ class HybridTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "SEARCH cat VSIM @v AA COMBINE LINEAR 6 ALPHA 1 BETA 0 WINDOW 4",
+    "SEARCH * VSIM @v AA COMBINE LINEAR 6 ALPHA 1 BETA 0 WINDOW 4",
+    "SEARCH none VSIM @v AA KNN 2 K 4",
+    "SEARCH none VSIM @v AA RANGE 2 RADIUS 1 COMBINE RRF 2 WINDOW 4"
+  })
+  void tiesWithNumberedKeysComeInTheirOrder(String request) {
+    var same =
+        new TestShards(1, "SCHEMA t TEXT v VECTOR FLAT 6 TYPE UINT8 DIM 2 DISTANCE_METRIC L2");
+    for (int n = 2; n < 200; n += 5) {
+      same.hash("item:" + n + " t cat v AA");
+    }
+    assertEquals(
+        "[4 [__key item:2] [__key item:7] [__key item:12] [__key item:17]]",
+        same.ask(request + " LOAD 1 @__key"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2 SEARCH a VSIM @v AA",
+        "SEARCH a VSIM @v AA WITHCURSOR",
+        "SEARCH a VSIM @v AA COMBINE RRF",
+        "SEARCH a BM25STD_TANH_FACTOR 5 VSIM @v AA"
+      })
+  void theFormsThatRelease04LacksWaitForTheUpgrade(String request) {
+    var earlier =
+        new QueryDefaults(
+            1, Scorer.BM25STD, Flavor.REDISEARCH, FeatureVersion.CLOCK_STEPS, QueryLimits.STANDARD);
+    Args args = Args.of(request.split(" ", -1));
+    CommandError refusal =
+        assertThrows(
+            CommandError.class,
+            () -> Aggregation.parseHybrid(args, 0, shards.definition, earlier, _ -> {}));
+    assertTrue(refusal.toString().contains("once all nodes are upgraded"), refusal::toString);
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
@@ -134,7 +183,7 @@ SEARCH a SCORER BM25 | VSIM argument is required
       Map<String, Double> values, int count, boolean descending) {
     Comparator<Map.Entry<String, Double>> order = Map.Entry.comparingByValue();
     return values.entrySet().stream()
-        .sorted((descending ? order.reversed() : order).thenComparing(Map.Entry::getKey))
+        .sorted((descending ? order.reversed() : order).thenComparing(Map.Entry::getKey, SHORT_FIRST))
         .limit(count)
         .toList();
   }

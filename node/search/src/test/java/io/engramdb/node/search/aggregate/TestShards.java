@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 
 /** Real indexes on several shards. The parts of all but the first pass through the codec. */
 final class TestShards {
-  private final IndexDefinition definition;
+  final IndexDefinition definition;
   private final List<Index> indexes;
   private final Map<Bytes, Content> documents = new HashMap<>();
 

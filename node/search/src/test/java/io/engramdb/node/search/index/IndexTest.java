@@ -66,7 +66,7 @@ class IndexTest {
     ByteArrayOutputStream sent = new ByteArrayOutputStream();
     statistics.writeTo(new DataOutputStream(sent));
     assertEquals(
-        statistics.withFieldSizes(List.of()),
+        statistics.withFieldSizes(List.of(), 0),
         IndexStatistics.EMPTY.plus(IndexStatistics.readFrom(input(sent))));
   }
 

@@ -285,6 +285,23 @@ class TextFeaturesTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "1, cat(dog(dog)), [3 [[2 [1 1]] 1]]",
+    "1, cat(dog(dog(cat))), [4 [[3 [[2 [1 1]] 1]] 1]]",
+    "1, (cat dog) cat, [3 [1 1 1]]",
+    "2, cat(dog(dog(cat))), [4 [1 1 1 1]]",
+    "2, (cat dog) (cat dog), [4 [[2 [1 1]] 1 1]]",
+    "2, cat (cat|(dog|cat)), [2 [1 [1 [1 1 1]]]]"
+  })
+  void explanationsNestAsInRediSearch(int dialect, String query, String scores) {
+    create("SCHEMA t TEXT", "cat dog");
+    String reply =
+        reply(query, "NOCONTENT WITHSCORES EXPLAINSCORE SCORER DISMAX DIALECT " + dialect);
+    String line = "\\+(?:DISMAX )?(\\d)\\.00 = Weight 1.00 \\* (?:Frequency 1|children DISMAX ....)";
+    assertTrue(reply.replaceAll(line, "$1").endsWith(" " + scores + "]]"), reply);
+  }
+
+  @ParameterizedTest
   @CsvSource({"LANGUAGE chinese", "LANGUAGE_FIELD l PUNCTUATION _\\", "PUNCTUATION ."})
   void randomQueriesGetAnAnswerOrAnError(String index) {
     create(index + " SCHEMA t TEXT PHONETIC dm:en", CHINESE, "ab-ab 数据。数据\\ 😀ab w'");
