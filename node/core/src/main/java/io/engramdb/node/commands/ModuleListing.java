@@ -33,11 +33,11 @@ final class ModuleListing {
   }
 
   /** The value of a {@code module} line of INFO. */
-  static String infoValue(ModuleInfo module) {
+  static String infoValue(ModuleInfo module, boolean hasRedis8Fields) {
     return "name="
         + module.name()
         + ",ver="
-        + module.version()
+        + module.shownVersion(hasRedis8Fields)
         + ",api=1,filters=0,usedby=[],using=[],options=[]";
   }
 }

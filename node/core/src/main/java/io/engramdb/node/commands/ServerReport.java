@@ -75,6 +75,7 @@ final class ServerReport {
   private final @Nullable CatalogPort catalog;
   private final long nowMs;
   private final boolean standalone;
+  private final boolean hasRedis8Fields;
 
   /** Inside a transaction or script, the endpoint cannot add the keys of the other shards. */
   private final boolean seesOneShard;
@@ -90,6 +91,7 @@ final class ServerReport {
     this.catalog = context.catalog();
     this.nowMs = context.nowMs();
     this.standalone = services.cluster() == null || context.client().viaEndpoint;
+    this.hasRedis8Fields = context.hasRedis8Fields();
     this.seesOneShard =
         context.client().viaEndpoint && !context.mayDefer() && context.seesOneShard();
   }
@@ -119,7 +121,8 @@ final class ServerReport {
     }
     for (MetricSource source : services.metrics().sources()) {
       SourceInfo info = new SourceInfo(source, this::line);
-      section(wanted, source.section(), info.title(), info::write);
+      boolean asModule = hasRedis8Fields && source.isOfModule() && wanted.contains("modules");
+      section(wanted, asModule ? "modules" : source.section(), info.title(), info::write);
     }
     section(wanted, "raft", "Raft", this::raft);
     if (catalog != null) {
@@ -137,7 +140,7 @@ final class ServerReport {
 
   private void modules() {
     for (ModuleInfo module : services.table().get().modules(keyspaces.features().current())) {
-      line("module", ModuleListing.infoValue(module));
+      line("module", ModuleListing.infoValue(module, hasRedis8Fields));
     }
   }
 

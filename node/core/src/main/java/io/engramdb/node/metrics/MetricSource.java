@@ -17,6 +17,11 @@ public interface MetricSource {
     return name;
   }
 
+  /** Whether Redis 8 has the section from a module, and therefore in {@code INFO modules}. */
+  default boolean isOfModule() {
+    return false;
+  }
+
   void report(Sink sink);
 
   /** Clears the counters, for CONFIG RESETSTAT. */

@@ -18,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** FT.INFO: the definition, and the sum of the shards' statistics. */
 record InfoOperation(
-    ShardIndexes indexes, IndexDefinition index, Request request, NodeCursors.Counts cursors, IndexUsage.Counts usage)
+    ShardIndexes indexes,
+    IndexDefinition index,
+    Request request,
+    NodeCursors.Counts cursors,
+    IndexUsage.Counts usage)
     implements Operation<IndexStatus> {
 
   @Override

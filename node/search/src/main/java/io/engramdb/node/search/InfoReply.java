@@ -32,7 +32,11 @@ final class InfoReply {
     out = new InfoWriter(reply, shape);
   }
 
-  void write(IndexDefinition index, IndexStatus status, NodeCursors.Counts cursors, IndexUsage.Counts usage) {
+  void write(
+      IndexDefinition index,
+      IndexStatus status,
+      NodeCursors.Counts cursors,
+      IndexUsage.Counts usage) {
     out.map(
         () -> {
           out.text("index_name", index.name());

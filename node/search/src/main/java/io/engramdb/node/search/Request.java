@@ -80,7 +80,11 @@ record Request(
   private static QueryLimits limitsOf(PartRequest message) {
     Limits given = message.getLimits();
     return message.hasLimits()
-        ? new QueryLimits(given.getMinPrefix(), given.getMaxExpansions(), given.getMaxResults(), given.getTanhFactor() == 0 ? QueryLimits.STANDARD.tanhFactor() : given.getTanhFactor())
+        ? new QueryLimits(
+            given.getMinPrefix(),
+            given.getMaxExpansions(),
+            given.getMaxResults(),
+            given.getTanhFactor() == 0 ? QueryLimits.STANDARD.tanhFactor() : given.getTanhFactor())
         : QueryLimits.STANDARD;
   }
 

@@ -44,6 +44,11 @@ final class SearchMetrics implements MetricSource {
   }
 
   @Override
+  public boolean isOfModule() {
+    return true;
+  }
+
+  @Override
   public void report(Sink sink) {
     reportIndexes(indexes.gauges(), sink);
     sink.counter(
@@ -86,6 +91,10 @@ final class SearchMetrics implements MetricSource {
         "unlinked_vectors",
         "Vectors that queries still have to scan",
         sum(all, IndexGauges::unlinkedVectors));
+    // RediSearch's names.
+    sink.onlyInfo("search_number_of_indexes", all.size());
+    sink.onlyInfo("search_total_num_docs_in_indexes", (long) sum(all, IndexGauges::documents));
+    sink.onlyInfo("search_used_memory_indexes", (long) sum(all, IndexGauges::heapBytes));
   }
 
   private static double sum(List<IndexGauges> all, ToLongFunction<IndexGauges> value) {

@@ -13,6 +13,7 @@ import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -149,9 +150,14 @@ class Redis8FormsTest {
     assertTrue(ask("XINFO STREAM s FULL").contains("pel-count :0 nacked-count :0"));
     assertTrue(ask("MODULE LIST").contains("search ver :80800"));
     assertTrue(ask("HELLO 2").contains("search ver :80800"));
+    assertTrue(ask("INFO modules").contains("module:name=search,ver=80800,"));
+    for (String section : List.of("search", "modules", "everything")) {
+      assertTrue(ask("INFO " + section).contains("search_number_of_indexes:1"), section);
+    }
 
     check(client, "CONFIG SET server-identity redis-7.2", "+OK|");
     assertFalse(ask("XINFO STREAM s FULL").matches(".*(idmp|nacked).*"));
     assertTrue(ask("MODULE LIST").contains("search ver :21005"));
+    assertFalse(ask("INFO modules").contains("# Search"));
   }
 }

@@ -108,7 +108,8 @@ public final class Aggregation implements SearchJob<Aggregation.Part, AggregateR
     var options =
         new QueryOptions(
             definition,
-            new QueryDefaults(2, defaults.scorer(), defaults.flavor(), defaults.version(), defaults.limits()));
+            new QueryDefaults(
+                2, defaults.scorer(), defaults.flavor(), defaults.version(), defaults.limits()));
     return new HybridParser(definition, new ArgumentReader(args, first, reserve), options).parse();
   }
 

@@ -134,7 +134,11 @@ public final class Cursors {
   }
 
   private long keep(
-      Cursor cursor, AggregateResult result, long restBytes, QueryBudget queryBudget, int ownerTag) {
+      Cursor cursor,
+      AggregateResult result,
+      long restBytes,
+      QueryBudget queryBudget,
+      int ownerTag) {
     cursor.heapBytes =
         CURSOR_BYTES + restBytes + (result.rest == null ? 0 : result.rest.origin().heapBytes());
     for (Columns.Column column : result.columns.all()) {

@@ -92,7 +92,8 @@ final class ScoreExplainer {
   private List<Query> operands(Query group) {
     List<Query> operands = new ArrayList<>();
     int joinable = selection.has(Selection.Option.EXPLAINS_DIALECT_1) ? 1 : 2;
-    for (Query child : group instanceof Query.And and ? and.children() : ((Query.Or) group).children()) {
+    for (Query child :
+        group instanceof Query.And and ? and.children() : ((Query.Or) group).children()) {
       meter.step();
       if (operands.size() < joinable && child.getClass() == group.getClass()) {
         operands.addAll(operands(child));

@@ -59,8 +59,7 @@ public final class DocumentSearch implements SearchJob<SearchResult, SearchResul
     hitsWithoutContent = 0;
     Normalization normalization = arguments.options.normalization();
     // In any other order, the rows need not include the best one.
-    normalizesMerged =
-        normalization.needsHighest() && sortBy == null && query.knn() == null;
+    normalizesMerged = normalization.needsHighest() && sortBy == null && query.knn() == null;
     selection =
         selection(arguments, definition, query, sortBy)
             .normalized(normalizesMerged ? Normalization.NONE : normalization)

@@ -102,7 +102,8 @@ public final class SpellCheck {
     return OPTIONS.stream().anyMatch(arguments::nextIs);
   }
 
-  private void readDictionary(ArgumentReader arguments, BiFunction<CatalogKind, String, String> catalog) {
+  private void readDictionary(
+      ArgumentReader arguments, BiFunction<CatalogKind, String, String> catalog) {
     boolean includes = arguments.accept("INCLUDE");
     if (!includes && !arguments.accept("EXCLUDE")) {
       throw SearchErrors.of("bad format, TERMS needs INCLUDE or EXCLUDE, and a dictionary");

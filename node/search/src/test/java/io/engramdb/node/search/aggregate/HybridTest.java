@@ -183,7 +183,8 @@ SEARCH a SCORER BM25 | VSIM argument is required
       Map<String, Double> values, int count, boolean descending) {
     Comparator<Map.Entry<String, Double>> order = Map.Entry.comparingByValue();
     return values.entrySet().stream()
-        .sorted((descending ? order.reversed() : order).thenComparing(Map.Entry::getKey, SHORT_FIRST))
+        .sorted(
+            (descending ? order.reversed() : order).thenComparing(Map.Entry::getKey, SHORT_FIRST))
         .limit(count)
         .toList();
   }

@@ -118,7 +118,9 @@ class IndexPropertyTest {
       words.addAll(List.of("SCORER", scorer.name().replace('_', '.')));
       for (Hit hit :
           tested
-              .select(tested.selection(words, search.sortBy(), 3).with(Selection.Option.EXPLAINS, true), mask)
+              .select(
+                  tested.selection(words, search.sortBy(), 3).with(Selection.Option.EXPLAINS, true),
+                  mask)
               .hits()) {
         assertEquals(
             hit.score(),

@@ -297,7 +297,8 @@ class TextFeaturesTest {
     create("SCHEMA t TEXT", "cat dog");
     String reply =
         reply(query, "NOCONTENT WITHSCORES EXPLAINSCORE SCORER DISMAX DIALECT " + dialect);
-    String line = "\\+(?:DISMAX )?(\\d)\\.00 = Weight 1.00 \\* (?:Frequency 1|children DISMAX ....)";
+    String line =
+        "\\+(?:DISMAX )?(\\d)\\.00 = Weight 1.00 \\* (?:Frequency 1|children DISMAX ....)";
     assertTrue(reply.replaceAll(line, "$1").endsWith(" " + scores + "]]"), reply);
   }
 
