@@ -166,18 +166,11 @@ final class AggregationParser {
 
   private void readLoad() {
     loads = true;
-    if (arguments.accept("*")) {
+    if (arguments.accept("*") || acceptCountedAsterisk()) {
       steps.add(pipeline -> pipeline.loader().loadAll());
       return;
     }
     List<Bytes> list = list("LOAD");
-    // redis-py and NRedisStack count the asterisk like a field.
-    if (list.size() == 1
-        && is(list.getFirst(), "*")
-        && options.defaults().version().supportsRedis8Forms()) {
-      steps.add(pipeline -> pipeline.loader().loadAll());
-      return;
-    }
     if (definition.keyType() == IndexDefinition.KeyType.JSON) {
       list.forEach(path -> arguments.reserve((long) TREE_BYTES_PER_BYTE * path.length()));
     }
@@ -197,6 +190,14 @@ final class AggregationParser {
             loader.load(property, name);
           }
         });
+  }
+
+  /** redis-py and NRedisStack count the asterisk like a field. */
+  private boolean acceptCountedAsterisk() {
+    return options.defaults().version().supportsRedis8Forms()
+        && arguments.isAhead(1, "*")
+        && arguments.accept("1")
+        && arguments.accept("*");
   }
 
   private void readGroupBy() {

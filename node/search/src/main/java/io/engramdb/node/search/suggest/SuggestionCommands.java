@@ -124,7 +124,8 @@ public final class SuggestionCommands implements CommandFamily {
         entry = incremented(entry, old.score);
       }
       requireRoom(context, value, entry.heapBytes() - (old == null ? 0 : old.heapBytes()));
-      if (context.operations() instanceof OperationRecorder operations) {
+      OperationRecorder operations = context.operations();
+      if (operations != null) {
         operations.report(effect);
       }
       if (key != null) {
