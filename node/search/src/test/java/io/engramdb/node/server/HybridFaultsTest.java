@@ -118,10 +118,11 @@ class HybridFaultsTest {
     assertEquals(Map.of(), expected, request);
   }
 
-  /** Ties are in the order of the keys. */
+  /** Ties are in the order of the keys, the shorter ones first. */
   private List<String> first(Predicate<Document> matches, ToDoubleFunction<Document> order) {
     return documents.keySet().stream()
         .filter(key -> matches.test(documents.get(key)))
+        .sorted(Comparator.comparingInt(String::length))
         .sorted(Comparator.comparingDouble(key -> order.applyAsDouble(documents.get(key))))
         .limit(WINDOW)
         .toList();

@@ -160,7 +160,8 @@ class SearchShardsTest {
       cluster.await(0, "INFO search", "search_query_memory_bytes:0\r");
 
       patient.send(COUNT + " TIMEOUT 0\r\n");
-      checkContains(operator, COUNT + " TIMEOUT 1", "-Timeout limit was reached");
+      // The grace of a short timeout suffices to notice the silent shard.
+      checkContains(operator, COUNT + " TIMEOUT 1", "-CLUSTERDOWN Cannot search the slots 8192-");
     } finally {
       resume.release();
     }
