@@ -59,13 +59,20 @@ final class AggregationParser {
     return loads;
   }
 
+  Cursors.@Nullable Request cursor() {
+    return cursor;
+  }
+
   void addTo(Pipeline pipeline) {
     steps.forEach(step -> step.accept(pipeline));
   }
 
   private boolean readHybridOption() {
-    if (arguments.nextIs("WITHCURSOR")) {
-      throw SearchErrors.unsupported("WITHCURSOR in FT.HYBRID");
+    for (String option : List.of("WITHCURSOR", "FORMAT")) {
+      if (arguments.nextIs(option)) {
+        options.defaults().requireRedis8Forms(option + " in FT.HYBRID");
+        return readOption();
+      }
     }
     // Any order will do for NOSORT.
     return arguments.accept("NOSORT");
@@ -159,7 +166,7 @@ final class AggregationParser {
 
   private void readLoad() {
     loads = true;
-    if (arguments.accept("*")) {
+    if (arguments.accept("*") || acceptCountedAsterisk()) {
       steps.add(pipeline -> pipeline.loader().loadAll());
       return;
     }
@@ -183,6 +190,14 @@ final class AggregationParser {
             loader.load(property, name);
           }
         });
+  }
+
+  /** redis-py and NRedisStack count the asterisk like a field. */
+  private boolean acceptCountedAsterisk() {
+    return options.defaults().version().supportsRedis8Forms()
+        && arguments.isAhead(1, "*")
+        && arguments.accept("1")
+        && arguments.accept("*");
   }
 
   private void readGroupBy() {
