@@ -23,6 +23,7 @@ from .links import links
 from .moves import moves
 from .regions import regions
 from .restart import restart
+from .rules import rules
 from .sidecar import sidecar
 from .sockets import io_threads
 from .sweep import sweep
@@ -71,6 +72,7 @@ ROWS = [
     Row("single", "one data node, log on tmpfs, vs Redis without persistence", single.volatile),
     Row("json", "JSON commands vs our own GET and SET: CPU time; memory", documents),
     Row("types", "time series, sketches, arrays, vector sets vs our own GET and SET", types),
+    Row("rules", "a time series with compaction rules vs one without", rules),
     once("vectors", "vector search vs the vector sets of Redis; restart, updates", vectors),
     Row("text", "text search vs RediSearch 1.2", text),
     Row("indexes", "a large text index: FT.ALTER, a restart, an export", indexes),

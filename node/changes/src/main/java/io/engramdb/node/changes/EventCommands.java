@@ -7,6 +7,7 @@ import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.commands.LateEntries;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.feed.RedisDialect;
+import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.shard.EffectReader.Effect;
 import io.engramdb.snapshot.rdb.RdbVersion;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,8 @@ final class EventCommands {
       case "restore" -> {
         int footer =
             effect.offset(PAYLOAD_PLACE) + effect.length(PAYLOAD_PLACE) - PAYLOAD_FOOTER_BYTES;
-        yield (effect.array()[footer] & 0xff) > RdbVersion.REDIS_7_2;
+        yield (effect.array()[footer] & 0xff) > RdbVersion.REDIS_7_2
+            || ValueDump.isExtended(effect.array(), effect.offset(PAYLOAD_PLACE));
       }
       default -> false;
     };

@@ -148,6 +148,11 @@ public enum FeatureVersion {
     return isAtLeast(EXTENDED_TRANSACTIONS);
   }
 
+  /** Whether time series may keep a history, and fold old samples into their rules. */
+  public boolean supportsSeriesHistory() {
+    return isAtLeast(EXTENDED_TRANSACTIONS);
+  }
+
   /** Whether the log names a version whose members may hold only the standard limits. */
   public boolean admitsSmallerMembers() {
     return isStored() && !supportsRaisedLimits();

@@ -31,6 +31,9 @@ public interface OperationRecorder {
   /** Whether all regions run the operations that release 0.3 does not know. */
   boolean supportsExtendedOperations();
 
+  /** Whether {@link FeatureVersion#supportsSeriesHistory} holds in all regions. */
+  boolean supportsSeriesHistory();
+
   /** Whether all regions can apply a write that needs this feature version. */
   default boolean supports(FeatureVersion required) {
     return !required.supportsExtendedOperations() || supportsExtendedOperations();

@@ -65,6 +65,13 @@ public final class ExportWriter extends PlainExport {
   public void largeModule(RdbKey key, String module, int encodingVersion, ModuleItems items)
       throws IOException {
     ModuleType type = types.find(module);
+    if (type != null && encodingVersion == ModuleType.EXTENDED_ENCODING) {
+      ModuleRdb.Input extension = new ModuleRdb.Input(items, _ -> {});
+      int inner = Math.toIntExact(extension.readLong());
+      var _ = extension.readString();
+      super.largeModule(key, module, inner, items);
+      return;
+    }
     if (type == null || !type.hasExportedForm()) {
       super.largeModule(key, module, encodingVersion, items);
       return;

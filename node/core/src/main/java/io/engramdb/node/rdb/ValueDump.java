@@ -3,6 +3,7 @@ package io.engramdb.node.rdb;
 import io.engramdb.node.base.CommandMemory;
 import io.engramdb.node.engine.value.HashValue;
 import io.engramdb.node.engine.value.ListValue;
+import io.engramdb.node.engine.value.ModuleType;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.SetValue;
@@ -56,7 +57,19 @@ public final class ValueDump {
 
   private static final RdbKey NAMELESS = new RdbKey();
 
+  // A module's value begins with its type, and an id that ends with ten bits for its encoding.
+  private static final int MODULE_TYPE = 7;
+  private static final int MODULE_HEAD_BYTES = 2 + Long.BYTES;
+  private static final int ENCODING_MASK = 0x3FF;
+
   private ValueDump() {}
+
+  /** Whether a valid payload has {@link ModuleType#EXTENDED_ENCODING}. */
+  public static boolean isExtended(byte[] array, int offset) {
+    return array[offset] == MODULE_TYPE
+        && (ByteBuffer.wrap(array).getShort(offset + MODULE_HEAD_BYTES - Short.BYTES) & ENCODING_MASK)
+            == ModuleType.EXTENDED_ENCODING;
+  }
 
   /**
    * The payload of a value, in the oldest version that has everything of it but when a consumer was

@@ -1,10 +1,12 @@
 package io.engramdb.node.timeseries;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The state of all aggregators for one bucket. It takes samples in the order of their times. */
 final class Accumulator {
   static final int OBJECT_BYTES = 128;
+  static final int ENCODED_BYTES = 14 * Long.BYTES;
 
   private final boolean hasExtremes;
   private final boolean hasVariance;
@@ -69,6 +71,36 @@ final class Accumulator {
     squaredDeviations = other.squaredDeviations;
     areaStart = other.areaStart;
     area = other.area;
+  }
+
+  /** Writes all of the state. Every NaN gets the same bits. */
+  void encode(ByteBuffer out) {
+    out.putLong(count).putLong(nans).putLong(lastTime).putLong(areaStart);
+    double[] reals = {
+      sum, min, max, first, mean, last, squares, deviations, squaredDeviations, area
+    };
+    for (double real : reals) {
+      out.putLong(Double.doubleToLongBits(real));
+    }
+  }
+
+  static Accumulator decode(ByteBuffer in, Aggregator aggregator) {
+    Accumulator state = new Accumulator(List.of(aggregator));
+    state.count = in.getLong();
+    state.nans = in.getLong();
+    state.lastTime = in.getLong();
+    state.areaStart = in.getLong();
+    state.sum = in.getDouble();
+    state.min = in.getDouble();
+    state.max = in.getDouble();
+    state.first = in.getDouble();
+    state.mean = in.getDouble();
+    state.last = in.getDouble();
+    state.squares = in.getDouble();
+    state.deviations = in.getDouble();
+    state.squaredDeviations = in.getDouble();
+    state.area = in.getDouble();
+    return state;
   }
 
   /** Begins a bucket, or the part of it from that time on. The newest number stays. */
@@ -158,6 +190,47 @@ final class Accumulator {
     last = value;
   }
 
+  /** Adds later samples, which another accumulator has taken from its creation on. */
+  void addAll(Accumulator later) {
+    nans += later.nans;
+    if (later.count == 0) {
+      return;
+    }
+    if (count == 0) {
+      first = later.first;
+    }
+    double total = sum + later.sum;
+    if (!Double.isFinite(total)) {
+      double share = (double) later.count / (double) (count + later.count);
+      mean = (count == 0 ? 0 : average() * (1 - share)) + later.average() * share;
+    }
+    count += later.count;
+    sum = total;
+    if (hasExtremes) {
+      addToExtremes(later.min);
+      addToExtremes(later.max);
+    }
+    if (hasVariance) {
+      double shift = later.first - first;
+      double shifts = shift * (double) later.count;
+      squares += later.squares;
+      deviations += later.deviations + shifts;
+      squaredDeviations += later.squaredDeviations + shift * (2 * later.deviations + shifts);
+    }
+    if (hasArea && lastTime == Samples.NONE) {
+      areaStart = later.areaStart;
+      area = later.area;
+    } else if (hasArea) {
+      area += areaUpTo(later.areaStart, later.areaStart, later.first) + later.area;
+    }
+    lastTime = later.lastTime;
+    last = later.last;
+  }
+
+  private double average() {
+    return Double.isFinite(sum) ? sum / (double) count : mean;
+  }
+
   private void addToExtremes(double value) {
     if (value < min) {
       min = value;
@@ -179,7 +252,7 @@ final class Accumulator {
       case COUNT -> (double) count;
       case COUNTNAN -> (double) nans;
       case COUNTALL -> (double) (count + nans);
-      case AVG -> Double.isFinite(sum) ? sum / (double) count : mean;
+      case AVG -> average();
       case MIN -> ifAny(min);
       case MAX -> ifAny(max);
       case RANGE -> ifAny(max - min);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalDouble;
+import org.jspecify.annotations.Nullable;
 
 /** TS.ADD, TS.MADD, TS.INCRBY and TS.DECRBY. They log every timestamp as a number. */
 @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
@@ -42,12 +43,14 @@ record Additions(SeriesParameters limits) {
   void add(ExecutionContext context, Args args, ReplyWriter reply) {
     long time = timestamp(context, args, 2);
     double value = value(context, args, 3);
-    Options options = Options.parse(args, isMarked(context, args) ? 5 : 4, Options.Form.ADD);
+    Options options = Options.parse(context, args, isMarked(context, args) ? 5 : 4, Options.Form.ADD);
+    Entry found = find(context, args, options);
+    prepare(context, found, time);
     if (context.operations() != null) {
-      List<byte[]> sample = sample(time, args.copy(3), policyOf(context, args, options));
+      List<byte[]> sample = sample(time, args.copy(3), policyOf(context, args, options, found));
       report(context, args, options, ADD, sample);
     }
-    Entry entry = findOrCreate(context, args, options, time);
+    Entry entry = found == null ? create(context, args, options) : found;
     Series series = Series.of(entry.value());
     DuplicatePolicy given = options.onDuplicate;
     DuplicatePolicy policy = given == null ? series.settings.policy() : given;
@@ -66,7 +69,7 @@ record Additions(SeriesParameters limits) {
         effects.argument(ON_DUPLICATE);
         effects.argument(Words.ascii(given.name()));
       }
-      store(context, entry, series, time, kept.getAsDouble());
+      storeOne(context, entry, series, time, kept.getAsDouble());
     }
     announce(context, args, 1, "ts.add");
     reply.integer(isSkipped ? series.samples.lastTime : time);
@@ -84,11 +87,10 @@ record Additions(SeriesParameters limits) {
   }
 
   /** The policy that a TS.ADD will follow. */
-  private DuplicatePolicy policyOf(ExecutionContext context, Args args, Options options) {
+  private DuplicatePolicy policyOf(ExecutionContext context, Args args, Options options, @Nullable Entry entry) {
     if (options.onDuplicate != null) {
       return options.onDuplicate;
     }
-    Entry entry = context.db().findOne(args.array(), args.offset(1), args.length(1));
     return entry == null
         ? Creation.of(context, args, options, limits).settings().policy()
         : Series.of(entry.value()).settings.policy();
@@ -108,29 +110,22 @@ record Additions(SeriesParameters limits) {
     if (!Double.isFinite(amount)) {
       throw SeriesErrors.of("invalid increase/decrease value");
     }
-    Options options = Options.parse(args, 3, Options.Form.INCREMENT);
+    Options options = Options.parse(context, args, 3, Options.Form.INCREMENT);
     long time =
         options.timestampWord == 0
             ? context.nowMs()
             : timestamp(context, args, options.timestampWord);
     byte[] name = negated ? DECRBY : INCRBY;
+    Entry found = find(context, args, options);
+    Samples before = found == null ? new Samples(true) : Series.of(found.value()).samples;
+    double value = sum(context, before, time, negated ? -amount : amount);
+    time = Math.max(time, before.lastTime);
+    prepare(context, found, time);
     if (context.operations() != null) {
       report(context, args, options, name, List.of(args.copy(2), TIMESTAMP, Numbers.bytes(time)));
     }
-    Entry entry = findOrCreate(context, args, options, time);
+    Entry entry = found == null ? create(context, args, options) : found;
     Series series = Series.of(entry.value());
-    Samples samples = series.samples;
-    // An increment that another server has accepted must count, whatever the clocks say.
-    if (time < samples.lastTime && !context.isReplicated()) {
-      throw SeriesErrors.of(
-          "timestamp must be equal to or higher than the maximum existing timestamp");
-    }
-    time = Math.max(time, samples.lastTime);
-    double value = samples.lastValue + (negated ? -amount : amount);
-    if (Double.isNaN(value)) {
-      throw SeriesErrors.of("cannot increment/decrement NaN value");
-    }
-    refuseOverflow(context, value);
     if (!series.ignores(time, value, DuplicatePolicy.LAST)) {
       EffectRecorder effects = context.effects();
       effects.begin(context.db().index(), name, 4);
@@ -138,10 +133,24 @@ record Additions(SeriesParameters limits) {
       effects.argument(args, 2);
       effects.argument(TIMESTAMP);
       effects.argument(time);
-      store(context, entry, series, time, value);
+      storeOne(context, entry, series, time, value);
     }
     announce(context, args, 1, negated ? "ts.decrby" : "ts.incrby");
-    reply.integer(samples.lastTime);
+    reply.integer(series.samples.lastTime);
+  }
+
+  private static double sum(ExecutionContext context, Samples samples, long time, double amount) {
+    // An increment that another server has accepted must count, whatever the clocks say.
+    if (time < samples.lastTime && !context.isReplicated()) {
+      throw SeriesErrors.of(
+          "timestamp must be equal to or higher than the maximum existing timestamp");
+    }
+    double value = samples.lastValue + amount;
+    if (Double.isNaN(value)) {
+      throw SeriesErrors.of("cannot increment/decrement NaN value");
+    }
+    refuseOverflow(context, value);
+    return value;
   }
 
   /** {@code TS.MADD key timestamp value [key timestamp value ...]}. */
@@ -166,20 +175,27 @@ record Additions(SeriesParameters limits) {
     /** The first word of the stored samples that are not logged yet. */
     private int unlogged = 1;
 
+    /** The word after the last sample that was stored. */
+    private int stored = 1;
+
+    private final Compaction compaction;
+
     Batch(ExecutionContext context, Args args, ReplyWriter reply) {
       this.context = context;
       this.args = args;
       this.reply = reply;
+      compaction = new Compaction(context, this::log);
     }
 
     void run() {
       for (int at = 1; at < args.count(); at += 3) {
         if (!add(at)) {
-          log(at);
+          log();
           unlogged = at + 3;
         }
       }
-      log(args.count());
+      log();
+      compaction.finish();
     }
 
     /** Returns whether the sample has changed its series. */
@@ -195,7 +211,14 @@ record Additions(SeriesParameters limits) {
           throw SeriesErrors.NO_KEY;
         }
         series = Series.of(entry.value());
-        Compaction.prepare(context, series, time);
+        boolean beginsHistory = History.isDue(context, series, time);
+        if (beginsHistory) {
+          log();
+        }
+        if (beginsHistory || series.source != null) {
+          compaction.finish();
+        }
+        prepare(context, entry, time);
         boolean isIgnored = series.ignores(time, value, series.settings.policy());
         if (!isIgnored) {
           kept = resolve(context, series, time, value, series.settings.policy());
@@ -211,11 +234,9 @@ record Additions(SeriesParameters limits) {
         operations.report(Args.of(Words.command("ts.madd", args.copy(at), sample)));
       }
       if (kept.isPresent()) {
-        if (!series.rules.isEmpty()) {
-          // The effects on destinations must follow that of their sample.
-          log(at + 3);
-        }
-        store(context, entry, series, time, kept.getAsDouble());
+        stored = at + 3;
+        edit(context, entry, series, time);
+        compaction.put(series, time, kept.getAsDouble());
       }
       announce(context, args, at, "ts.add");
       return kept.isPresent();
@@ -231,18 +252,18 @@ record Additions(SeriesParameters limits) {
       }
     }
 
-    private void log(int end) {
-      if (end > unlogged) {
+    private void log() {
+      if (stored > unlogged) {
         EffectRecorder effects = context.effects();
-        effects.begin(context.db().index(), MADD, end - unlogged);
-        for (int at = unlogged; at < end; at++) {
+        effects.begin(context.db().index(), MADD, stored - unlogged);
+        for (int at = unlogged; at < stored; at++) {
           if (at % 3 == 2 && args.is(at, "*")) {
             effects.argument(context.nowMs());
           } else {
             effects.argument(args, at);
           }
         }
-        unlogged = end;
+        unlogged = stored;
       }
     }
   }
@@ -270,15 +291,28 @@ record Additions(SeriesParameters limits) {
     }
   }
 
-  /** No sample can be refused by a series that this creates. */
-  private Entry findOrCreate(ExecutionContext context, Args args, Options options, long time) {
+  /** Returns null if the request will create its key. */
+  private static @Nullable Entry find(ExecutionContext context, Args args, Options options) {
     Entry entry = context.db().findOne(args.array(), args.offset(1), args.length(1));
     if (entry == null) {
-      Creation creation = Creation.of(context, args, options, limits).withPolicy(context, limits);
-      return creation.run(context, args.copy(1));
+      options.requireValid();
     }
-    Compaction.prepare(context, Series.of(entry.value()), time);
     return entry;
+  }
+
+  /** Makes the changes that must precede a sample in the log. */
+  private static void prepare(ExecutionContext context, @Nullable Entry entry, long time) {
+    if (entry != null) {
+      Series series = Series.of(entry.value());
+      Compaction.prepare(context, series, time);
+      History.beginIfDue(context, entry, series, time);
+    }
+  }
+
+  /** No sample can be refused by a series that this creates. */
+  private Entry create(ExecutionContext context, Args args, Options options) {
+    Creation creation = Creation.of(context, args, options, limits).withPolicy(context, limits);
+    return creation.run(context, args.copy(1));
   }
 
   /** The operation carries this region's defaults, because it may create the key elsewhere. */
@@ -317,25 +351,19 @@ record Additions(SeriesParameters limits) {
         : OptionalDouble.of(merged);
   }
 
-  private static void store(
+  private static void storeOne(
       ExecutionContext context, Entry entry, Series series, long time, double value) {
-    boolean isNewest = time > series.samples.lastTime;
+    edit(context, entry, series, time);
+    Compaction compaction = new Compaction(context);
+    compaction.put(series, time, value);
+    compaction.finish();
+  }
+
+  private static void edit(ExecutionContext context, Entry entry, Series series, long time) {
     if (time <= series.samples.blocks.lastTime()) {
       context.memory().force(LATE_SAMPLE_BYTES);
     }
     context.db().edit(entry);
-    if (series.rules.isEmpty()) {
-      series.samples.put(time, value);
-    } else {
-      Compaction compaction = new Compaction(context, entry, series);
-      series.samples.put(time, value);
-      if (isNewest) {
-        compaction.appended(time, value);
-      } else {
-        compaction.changed(time, time);
-      }
-    }
-    series.trim();
   }
 
   static void announce(ExecutionContext context, Args args, int word, String event) {

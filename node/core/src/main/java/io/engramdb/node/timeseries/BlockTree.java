@@ -60,6 +60,30 @@ final class BlockTree {
     return null;
   }
 
+  /** Whether more than that many blocks overlap an inclusive range. */
+  boolean hasMoreThan(long blocks, long first, long last) {
+    long left = blocks;
+    byte[] block = ceiling(first);
+    while (block != null && Block.firstTime(block) <= last && --left >= 0) {
+      block = Block.lastTime(block) < last ? ceiling(Block.lastTime(block) + 1) : null;
+    }
+    return left < 0;
+  }
+
+  /** The number of this node's children. */
+  int size() {
+    return children.length;
+  }
+
+  /** A block or a node. */
+  Object child(int index) {
+    return children[index];
+  }
+
+  long lastTimeOf(int index) {
+    return lastTimes[index];
+  }
+
   void forEach(Consumer<byte[]> action) {
     for (Object child : children) {
       if (child instanceof BlockTree node) {

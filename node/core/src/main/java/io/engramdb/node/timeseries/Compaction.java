@@ -1,36 +1,53 @@
 package io.engramdb.node.timeseries;
 
-import io.engramdb.node.command.Doubles;
 import io.engramdb.node.command.ExecutionContext;
-import io.engramdb.node.command.Numbers;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.Keyspace;
-import java.util.List;
-import java.util.NavigableSet;
-import java.util.OptionalDouble;
-import java.util.TreeSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one change of a source's samples to its rules. Create it before the change.
+ * Changes the samples of series for one command, and applies that to their rules.
  *
- * <p>Every write to a destination is logged as an effect of its own, so that all readers of the log
- * see which keys have changed. Replay therefore only updates the open buckets.
+ * <p>Open buckets follow each change, and replay does no more than that. A primary also notes the
+ * closed buckets that have changed, and {@link #finish} recomputes each of them once.
  */
 final class Compaction {
+  /** A command recomputes its buckets early if it has noted this many. */
+  private static final int MAX_OUTDATED = 1 << 14;
+
   private final ExecutionContext context;
   private final Keyspace database;
-  private final Entry entry;
-  private final Series source;
+  private final Runnable beforeEffect;
+  private @Nullable Backlog backlog;
 
-  /** The floor before the change, which may raise it beyond the bucket that it closes. */
-  private final long floor;
+  /** The number of changes in each of a rule's closed buckets, and the floor before the first. */
+  private record Outdated(Series source, long floor, Map<Long, Integer> changes) {}
 
-  Compaction(ExecutionContext context, Entry entry, Series source) {
+  private static final class Backlog {
+    final Map<Rule, Outdated> byRule = new LinkedHashMap<>();
+
+    /** Their outdated buckets may still need the samples that retention has passed since. */
+    final Set<Series> untrimmed = new LinkedHashSet<>();
+
+    int buckets;
+  }
+
+  /** For a command that logs each change before it makes it. */
+  Compaction(ExecutionContext context) {
+    this(context, () -> {});
+  }
+
+  /** For a command that logs its samples late, but before any write to a destination. */
+  Compaction(ExecutionContext context, Runnable beforeEffect) {
     this.context = context;
     database = context.db();
-    this.entry = entry;
-    this.source = source;
-    floor = source.floor();
+    this.beforeEffect = beforeEffect;
   }
 
   /** Refuses a client's write that regions could not merge. */
@@ -42,148 +59,197 @@ final class Compaction {
 
   /**
    * Call it before a sample is logged. An expired destination must be deleted earlier in the log,
-   * because replay has to find the rule ended too.
+   * because replay has to find the rule ended too. A history must begin earlier too, because the
+   * importer of a slot closes the bucket itself.
    */
   static void prepare(ExecutionContext context, Series source, long time) {
     refuseInRegion(context, source);
     for (int i = 0; i < source.rules.size(); i++) {
       Rule rule = source.rules.get(i);
-      if (rule.isClosedBy(time)) {
-        context.db().find(rule.destination);
+      Entry target = rule.isClosedBy(time) ? Links.destination(context.db(), source, rule) : null;
+      if (target != null) {
+        History.beginIfDue(context, target, Series.of(target.value()), rule.start);
       }
     }
   }
 
-  /** The source has got a sample that is newer than all others. */
-  void appended(long time, double value) {
-    for (Rule rule : source.rules) {
-      if (time < rule.start || endsGap(rule, value)) {
-        changed(rule, time, time);
-        continue;
+  /** Adds or replaces a sample of a series that is being edited. */
+  void put(Series series, long time, double value) {
+    if (series.rules.isEmpty()) {
+      series.samples.put(time, value);
+      series.trimAfterSample();
+      return;
+    }
+    // The sample may raise the floor beyond the bucket that it closes.
+    long floor = series.ruleFloor();
+    boolean isNewest = time > series.samples.lastTime;
+    for (int i = 0; i < series.rules.size(); i++) {
+      series.rules.get(i).forgetFoldIn(time, Long.MAX_VALUE, series.samples);
+    }
+    series.samples.put(time, value);
+    for (Rule rule : series.rules) {
+      if (!isNewest || time < rule.start || endsGap(rule, value)) {
+        changed(series, rule, time, time, floor);
+      } else {
+        if (rule.isClosedBy(time)) {
+          close(series, rule, floor);
+        }
+        rule.add(time, value);
       }
-      if (rule.isClosedBy(time)) {
-        close(rule);
+    }
+    if (backlog == null) {
+      series.trimAfterSample();
+    } else {
+      backlog.untrimmed.add(series);
+      if (backlog.buckets >= MAX_OUTDATED) {
+        finish();
       }
-      rule.add(time, value);
     }
   }
 
   /** Whether a number follows a bucket that NaN has closed, and so extends the line of its twa. */
   private static boolean endsGap(Rule rule, double value) {
     return rule.aggregator == Aggregator.TWA
+        && !rule.stale
         && rule.state.count == 0
         && rule.state.lastTime != Samples.NONE
         && !Double.isNaN(value);
   }
 
-  private void close(Rule rule) {
-    Entry destination = Links.destination(database, source, rule);
+  private void close(Series source, Rule rule, long floor) {
+    Destination destination = destinationOf(source, rule);
     if (destination == null) {
       // Replay does the same, so this needs no effect.
-      database.edit(entry);
       source.rules = source.rules.stream().filter(other -> !other.equals(rule)).toList();
-    } else if (!context.replaying()) {
-      Accumulator bucket = rule.currentState(source.samples, floor);
+      return;
+    }
+    if (rule.aggregator == Aggregator.TWA) {
+      // The next bucket starts from the last number of this one.
+      rule.settle(source.samples, floor);
+    }
+    if (!context.replaying()) {
+      Accumulator bucket = rule.currentState(source.samples, floor, Effort.UNLIMITED);
       if (bucket.has(rule.aggregator)) {
-        write(destination, rule.start, rule.result(rule.start, bucket, source.samples));
+        destination.write(rule.start, rule.result(rule.start, bucket, source.samples));
+        editAgain(source);
       }
     }
+  }
+
+  /**
+   * Deletes an inclusive range that has samples, from a series that is being edited.
+   *
+   * @return the number of samples that were visible
+   */
+  long delete(Series series, long from, long to) {
+    long floor = series.ruleFloor();
+    long first = series.firstToDelete(from);
+    long last = series.samples.floor(to);
+    long count = series.delete(from, to);
+    for (Rule rule : series.rules) {
+      changed(series, rule, first, last, floor);
+      Destination destination = context.replaying() ? null : destinationOf(series, rule);
+      if (destination != null) {
+        Buckets buckets = rule.buckets;
+        destination.erase(buckets.endOf(buckets.startOf(first)), buckets.startOf(last) - 1);
+        editAgain(series);
+      }
+    }
+    return count;
   }
 
   /** One sample has been inserted or replaced, or all from the first to the last were deleted. */
-  void changed(long first, long last) {
-    for (Rule rule : source.rules) {
-      changed(rule, first, last);
+  private void changed(Series source, Rule rule, long first, long last, long floor) {
+    Samples samples = source.samples;
+    boolean isTwa = rule.aggregator == Aggregator.TWA;
+    // A twa reaches to the next number. Without one, the open bucket ends with the changed one.
+    long next = isTwa ? samples.numberAfter(last) : last;
+    long reach = next == Samples.NONE ? Math.max(last, samples.lastTime) : next;
+    long open = openStart(rule, samples);
+    boolean reopens = !samples.isEmpty() && open < rule.start;
+    if (!context.replaying()) {
+      long before = isTwa ? rule.numberBefore(first, samples) : Samples.NONE;
+      if (before >= floor && isComplete(rule, rule.buckets.startOf(before), floor)) {
+        noteIfClosed(source, rule, before, floor);
+      }
+      noteIfClosed(source, rule, first, floor);
+      if (reach != first) {
+        noteIfClosed(source, rule, last, floor);
+        noteIfClosed(source, rule, reach, floor);
+      }
+      if (reopens) {
+        note(source, rule, open, floor);
+      }
+    }
+    if (samples.isEmpty()) {
+      rule.reset();
+    } else if (reopens || reach >= open) {
+      rule.reopen(open, first, samples, floor);
     }
   }
 
-  private void changed(Rule rule, long first, long last) {
-    Samples samples = source.samples;
-    Buckets buckets = rule.buckets;
-    NavigableSet<Long> starts = affectedBuckets(rule, first, last);
-    long open = samples.isEmpty() ? Rule.NO_BUCKET : buckets.startOf(samples.lastTime);
-    boolean reopens = !samples.isEmpty() && open < rule.start;
-    if (samples.isEmpty()) {
-      rule.reset();
-    } else if (reopens || starts.last() >= open) {
-      rule.reopen(open, samples, floor);
+  private static long openStart(Rule rule, Samples samples) {
+    return samples.isEmpty() ? Rule.NO_BUCKET : rule.buckets.startOf(samples.lastTime);
+  }
+
+  /** Whether all samples of a bucket are stored or folded. */
+  private static boolean isComplete(Rule rule, long start, long floor) {
+    return Math.max(0, start) >= floor && start >= rule.fold.start();
+  }
+
+  private void noteIfClosed(Series source, Rule rule, long time, long floor) {
+    long start = rule.buckets.startOf(time);
+    if (start != openStart(rule, source.samples)) {
+      note(source, rule, start, floor);
     }
-    if (reopens) {
-      starts.add(open);
-    } else {
-      starts.remove(open);
+  }
+
+  private void note(Series source, Rule rule, long start, long floor) {
+    backlog = backlog == null ? new Backlog() : backlog;
+    Outdated outdated =
+        backlog.byRule.computeIfAbsent(rule, _ -> new Outdated(source, floor, new TreeMap<>()));
+    backlog.buckets += outdated.changes.merge(start, 1, Integer::sum) == 1 ? 1 : 0;
+  }
+
+  /** Recomputes the outdated buckets. Call it last, and before anything else uses their series. */
+  void finish() {
+    Backlog noted = backlog;
+    backlog = null;
+    if (noted != null) {
+      noted.byRule.forEach(this::recompute);
+      for (Series source : noted.untrimmed) {
+        editAgain(source);
+        source.trim();
+      }
     }
-    Entry destination =
-        starts.isEmpty() || context.replaying() ? null : Links.destination(database, source, rule);
+  }
+
+  private void recompute(Rule rule, Outdated outdated) {
+    Destination destination = destinationOf(outdated.source, rule);
     if (destination == null) {
       return;
     }
-    erase(destination, buckets.endOf(buckets.startOf(first)), buckets.startOf(last) - 1);
-    for (long start : starts) {
-      Accumulator bucket = start < open ? rule.compute(start, samples, floor) : null;
-      if (bucket != null && bucket.has(rule.aggregator)) {
-        write(destination, start, rule.result(start, bucket, samples));
-      } else {
-        erase(destination, Math.max(0, start), Math.max(0, start));
-      }
-    }
+    Samples samples = outdated.source.samples;
+    long open = openStart(rule, samples);
+    outdated.changes.forEach(
+        (start, changes) -> {
+          Accumulator bucket =
+              start < open ? rule.recompute(start, changes, samples, outdated.floor) : null;
+          if (bucket != null && bucket.has(rule.aggregator)) {
+            destination.write(start, rule.result(start, bucket, samples));
+          } else {
+            destination.erase(Math.max(0, start), Math.max(0, start));
+          }
+        });
   }
 
-  /** The starts of the buckets at both ends of a change, and for twa those of its neighbours. */
-  private NavigableSet<Long> affectedBuckets(Rule rule, long first, long last) {
-    Buckets buckets = rule.buckets;
-    NavigableSet<Long> starts = new TreeSet<>();
-    starts.add(buckets.startOf(first));
-    starts.add(buckets.startOf(last));
-    if (rule.aggregator == Aggregator.TWA) {
-      Cursor cursor = new Cursor(source.samples);
-      if (cursor.backward(floor, first - 1, SampleFilter.NUMBERS).hasSample()
-          && Math.max(0, buckets.startOf(cursor.time())) >= floor) {
-        starts.add(buckets.startOf(cursor.time()));
-      }
-      boolean hasNext = cursor.forward(last, Long.MAX_VALUE, SampleFilter.NUMBERS).skipPast(last);
-      // Without a later number, the open bucket's state still ends with the changed one.
-      starts.add(
-          buckets.startOf(hasNext ? cursor.time() : Math.max(last, source.samples.lastTime)));
-    }
-    return starts;
+  private @Nullable Destination destinationOf(Series source, Rule rule) {
+    Entry entry = Links.destination(database, source, rule);
+    return entry == null ? null : new Destination(context, entry, beforeEffect);
   }
 
-  private void write(Entry target, long start, double value) {
-    Series destination = Series.of(target.value());
-    long time = Math.max(0, start);
-    OptionalDouble old = destination.samples.valueAt(time);
-    double kept = old.isPresent() ? DuplicatePolicy.LAST.merge(old.getAsDouble(), value) : value;
-    if (time < destination.limit() || OptionalDouble.of(kept).equals(old)) {
-      return;
-    }
-    database.edit(target);
-    destination.samples.put(time, kept);
-    destination.trim();
-    List<byte[]> words =
-        List.of(
-            Numbers.bytes(time),
-            Doubles.bytes(kept),
-            Words.ascii("ON_DUPLICATE"),
-            Words.ascii("LAST"));
-    finish(destination, "ts.add", words, "ts.add:dest");
-  }
-
-  private void erase(Entry target, long from, long to) {
-    Series destination = Series.of(target.value());
-    long first =
-        from > to ? Samples.NONE : destination.samples.ceiling(Math.max(from, destination.limit()));
-    if (first != Samples.NONE && first <= to) {
-      database.edit(target);
-      destination.delete(first, to);
-      finish(destination, "ts.del", List.of(Numbers.bytes(first), Numbers.bytes(to)), "ts.del");
-    }
-  }
-
-  private void finish(Series destination, String command, List<byte[]> words, String event) {
-    Words.log(context, command, destination.key, words);
-    database.announce(destination.key, 0, destination.key.length, event);
-    // After many edits the keyspace has weighed the source, which will still be trimmed.
-    database.edit(entry);
+  /** After many edits of other keys, the keyspace has weighed the source, which still changes. */
+  private void editAgain(Series source) {
+    database.edit(Objects.requireNonNull(database.find(source.key)));
   }
 }

@@ -12,6 +12,11 @@ import java.util.List;
 
 /** The merged result of a label query. Any thread may build it. */
 public final class LabelReply {
+  // In the protocol: a row without its values, one value, and a series without its texts and rows.
+  private static final int ROW_BYTES = 28;
+  private static final int VALUE_BYTES = 28;
+  private static final int SERIES_BYTES = 128;
+
   private final LabelQuery query;
   private final List<Match> matches = new ArrayList<>();
   private final List<Group> groups;
@@ -25,6 +30,24 @@ public final class LabelReply {
         query.groupLabel == null || query.reducer == null || query.range == null
             ? List.of()
             : Group.of(matches, query.groupLabel, query.reducer, query.range, effort);
+  }
+
+  /** An estimate of the written reply, which errs on the high side. */
+  public long maxBytes() {
+    long bytes = 0;
+    long selected = query.selectedLabels.isEmpty() ? 0 : 2 * query.args().encodedBytes();
+    for (Match match : matches) {
+      bytes += SERIES_BYTES + match.key().length + 3L * match.labels().packed.length + selected;
+      bytes += query.groupLabel == null ? maxBytes(match.rows()) : 0;
+    }
+    for (Group group : groups) {
+      bytes += maxBytes(group.rows());
+    }
+    return bytes;
+  }
+
+  private static long maxBytes(Rows rows) {
+    return rows.size * (ROW_BYTES + (long) VALUE_BYTES * rows.width);
   }
 
   /** Checks the client's permissions as they are now, and writes the reply. Shard thread only. */

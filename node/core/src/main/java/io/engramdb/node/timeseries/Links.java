@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,26 +52,6 @@ final class Links {
     return null;
   }
 
-  /**
-   * The samples for LATEST: a destination's own and its open bucket.
-   *
-   * @param values returns the value of a key, or null
-   */
-  static Samples withOpenBucket(Series destination, Function<byte[], @Nullable Value> values) {
-    Value value = destination.source == null ? null : values.apply(destination.source);
-    Rule rule = ruleFor(destination.key, value);
-    if (rule == null || !rule.isOpen() || !(value instanceof Series source)) {
-      return destination.samples;
-    }
-    Accumulator bucket = rule.currentState(source.samples, source.floor());
-    if (!bucket.has(rule.aggregator)) {
-      return destination.samples;
-    }
-    Samples samples = destination.samples.copy();
-    samples.put(Math.max(0, rule.start), rule.result(rule.start, bucket, source.samples));
-    return samples;
-  }
-
   /** Adds a rule between two series that may have one. It also forgets their ended rules. */
   static void add(Keyspace database, Entry source, Entry destination, Rule rule) {
     Series series = Series.of(source.value());
@@ -110,6 +89,9 @@ final class Links {
     }
     Entry source = source(database, series);
     if (source != null) {
+      // The copy of a rule must have folded the samples that the change removes.
+      database.edit(source);
+      Series.of(source.value()).trimExactly();
       List<Rule> renamed = new ArrayList<>();
       for (Rule rule : Series.of(source.value()).rules) {
         if (!Arrays.equals(rule.destination, newKey)) {

@@ -1,10 +1,19 @@
 package io.engramdb.node.timeseries;
 
 import io.engramdb.node.command.Args;
+import io.engramdb.node.command.CommandError;
+import io.engramdb.node.command.ExecutionContext;
+import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The options of a request that creates or alters a series. */
+/**
+ * The options of a request that creates or alters a series.
+ *
+ * <p>Clients also send options after LABELS. A word there is an option if its arguments are valid
+ * and the request has not given it yet, and otherwise a label. A request that begins with all
+ * options, as the logged TS.CREATE does, can thus have any labels.
+ */
 final class Options {
   /** The commands, as far as their options differ. */
   enum Form {
@@ -14,9 +23,11 @@ final class Options {
     INCREMENT
   }
 
-  private static final Options NONE = new Options();
+  private static final Options NONE = new Options(Form.CREATE);
   private static final byte[] ON_DUPLICATE = Words.ascii("ON_DUPLICATE");
   private static final int UNSET = -1;
+
+  private final Form form;
 
   @Nullable DuplicatePolicy onDuplicate;
 
@@ -29,103 +40,140 @@ final class Options {
   private @Nullable DuplicatePolicy policy;
   private long ignoreTime = UNSET;
   private double ignoreValue;
+
+  /** The word after LABELS; 0 if there is none. */
   private int labelsFrom;
-  private int labelsTo;
 
-  private Options() {}
+  /** The words after LABELS that are options; null if there are none. */
+  private @Nullable BitSet trailing;
 
-  static Options parse(Args args, int first, Form form) {
+  /** The first fault in the settings or labels. */
+  private @Nullable CommandError fault;
+
+  private Options(Form form) {
+    this.form = form;
+  }
+
+  /** Throws only for an option of the sample; see {@link #requireValid}. */
+  static Options parse(ExecutionContext context, Args args, int first, Form form) {
     if (first == args.count()) {
       return NONE;
     }
-    Options options = new Options();
+    Options options = new Options(form);
     int at = first;
-    while (at < args.count()) {
-      at = options.parseOne(args, at, form);
+    while (at < args.count() && !args.is(at, "LABELS")) {
+      at += options.parseLeading(args, at);
+    }
+    if (at < args.count()) {
+      options.parseLabels(args, at + 1, Origin.isLog(context));
     }
     return options;
   }
 
-  /** Returns the word after the option. */
-  private int parseOne(Args args, int at, Form form) {
-    if (args.is(at, "LABELS")) {
-      parseLabels(args, at + 1, form);
-      return args.count();
-    } else if (args.is(at, "IGNORE")) {
-      parseIgnore(args, at + 1);
-      return at + 3;
-    } else if (form != Form.ALTER && (args.is(at, "UNCOMPRESSED") || args.is(at, "COMPRESSED"))) {
-      compressed = args.is(at, "COMPRESSED");
-      return at + 1;
-    } else if (form != Form.ALTER && args.is(at, "ENCODING")) {
-      compressed = args.is(Words.valueOf(args, at, "ENCODING"), "COMPRESSED");
-      if (!compressed && !args.is(at + 1, "UNCOMPRESSED")) {
-        throw SeriesErrors.of("unknown ENCODING parameter");
-      }
-    } else if (args.is(at, "RETENTION")) {
-      retention = Words.unsigned(args, at + 1, "RETENTION");
-    } else if (args.is(at, "CHUNK_SIZE")) {
-      long bytes = Words.unsigned(args, at + 1, "CHUNK_SIZE");
-      if (!SeriesParameters.isChunkSize(bytes)) {
-        throw SeriesErrors.of(
-            "CHUNK_SIZE value must be a multiple of 8 in the range [48 .. 1048576]");
-      }
-      chunkBytes = (int) bytes;
-    } else if (args.is(at, "DUPLICATE_POLICY")) {
-      policy = parsePolicy(args, at);
-    } else if (form == Form.ADD && args.is(at, "ON_DUPLICATE")) {
-      onDuplicate = parsePolicy(args, at);
-    } else if (form == Form.INCREMENT && args.is(at, "TIMESTAMP")) {
-      timestampWord = Words.valueOf(args, at, "TIMESTAMP");
-    } else {
-      throw SeriesErrors.unknownOption(args, at);
+  /** Call it before the settings or labels take effect. A sample of an existing series has none. */
+  Options requireValid() {
+    if (fault != null) {
+      throw fault;
     }
-    return at + 2;
+    return this;
   }
 
-  private static DuplicatePolicy parsePolicy(Args args, int at) {
-    DuplicatePolicy parsed = DuplicatePolicy.at(args, Words.valueOf(args, at, "DUPLICATE_POLICY"));
-    if (parsed == null) {
-      throw SeriesErrors.of("Unknown DUPLICATE_POLICY");
+  /** Returns the number of words that it has used. */
+  private int parseLeading(Args args, int at) {
+    Option option = Option.at(args, at, form);
+    if (option == null && form == Form.ALTER) {
+      note(SeriesErrors.unknownOption(args, at));
     }
-    return parsed;
+    // The other commands skip unknown words, because Telegraf sends its tags without LABELS.
+    return option != null && take(option, args, at) ? option.words : 1;
   }
 
-  private void parseIgnore(Args args, int first) {
-    ignoreTime = args.longOr(first, Long.MIN_VALUE);
-    ignoreValue = first + 1 < args.count() ? Words.number(args, first + 1) : Double.NaN;
-    if (ignoreTime == Long.MIN_VALUE || !Double.isFinite(ignoreValue)) {
-      throw SeriesErrors.malformed("IGNORE");
-    }
-    if (ignoreTime < 0 || ignoreValue < 0) {
-      throw SeriesErrors.of("IGNORE arguments cannot be negative");
-    }
-  }
-
-  /** Labels come last, but redis-py and node-redis send IGNORE and ON_DUPLICATE after them. */
-  private void parseLabels(Args args, int first, Form form) {
-    int end = args.count();
-    if (form == Form.ADD
-        && end - first >= 2
-        && args.equals(end - 2, ON_DUPLICATE)
-        && DuplicatePolicy.at(args, end - 1) != null) {
-      onDuplicate = DuplicatePolicy.at(args, end - 1);
-      end -= 2;
-    }
-    if ((end - first) % 2 == 1) {
-      if (end - first < 3 || !args.is(end - 3, "IGNORE")) {
-        throw SeriesErrors.malformed("LABELS");
-      }
-      parseIgnore(args, end - 2);
-      end -= 3;
-    }
-    for (int at = first; at < end; at++) {
-      if (!Labels.isValid(args.array(), args.offset(at), args.length(at), (at - first) % 2 == 1)) {
-        throw SeriesErrors.malformed("LABELS");
-      }
-    }
+  private void parseLabels(Args args, int first, boolean isLogged) {
     labelsFrom = first;
-    labelsTo = end;
+    int at = first;
+    while (at < args.count()) {
+      Option option = Option.at(args, at, form);
+      if (option != null
+          && (isLogged ? trailsInLog(option, args, at) : trails(option, args, at))) {
+        take(option, args, at);
+        trailing = trailing == null ? new BitSet() : trailing;
+        trailing.set(at, at + option.words);
+        at += option.words;
+      } else if (at + 1 < args.count() && isLabel(args, at, false) && isLabel(args, at + 1, true)) {
+        at += 2;
+      } else {
+        note(SeriesErrors.malformed("LABELS"));
+        at += 2;
+      }
+    }
+  }
+
+  private static boolean isLabel(Args args, int word, boolean isValue) {
+    return Labels.isValid(args.array(), args.offset(word), args.length(word), isValue);
+  }
+
+  /** Whether a client means the option, where a label's name could stand. */
+  private boolean trails(Option option, Args args, int at) {
+    if (option.words % 2 == 1 && at + option.words == args.count()) {
+      // These words make no pairs.
+      return true;
+    }
+    boolean isFlag = option.words == 1;
+    return !isGiven(option) && isValidOption(args, isFlag ? at + 1 : at);
+  }
+
+  /** A log of release 0.4 has labels with the names of all other options, and so may later ones. */
+  private static boolean trailsInLog(Option option, Args args, int at) {
+    return at + option.words == args.count()
+        && (option == Option.IGNORE
+            || (args.equals(at, ON_DUPLICATE) && option.check(args, at) == null));
+  }
+
+  private boolean isValidOption(Args args, int at) {
+    Option option = Option.at(args, at, form);
+    return option != null && option.check(args, at) == null;
+  }
+
+  private boolean isGiven(Option option) {
+    return switch (option) {
+      case RETENTION -> retention != UNSET;
+      case CHUNK_SIZE -> chunkBytes != UNSET;
+      case DUPLICATE_POLICY -> policy != null;
+      case IGNORE -> ignoreTime != UNSET;
+      case ENCODING, COMPRESSED, UNCOMPRESSED -> compressed != null;
+      case ON_DUPLICATE -> onDuplicate != null;
+      case TIMESTAMP -> timestampWord != 0;
+    };
+  }
+
+  /** Returns whether the option's arguments are valid. */
+  private boolean take(Option option, Args args, int at) {
+    CommandError error = option.check(args, at);
+    if (error != null) {
+      if (option.isOfSample()) {
+        throw error;
+      }
+      note(error);
+      return false;
+    }
+    switch (option) {
+      case RETENTION -> retention = args.longAt(at + 1);
+      case CHUNK_SIZE -> chunkBytes = (int) args.longAt(at + 1);
+      case DUPLICATE_POLICY -> policy = DuplicatePolicy.at(args, at + 1);
+      case IGNORE -> {
+        ignoreTime = args.longAt(at + 1);
+        ignoreValue = Words.number(args, at + 2);
+      }
+      case ENCODING -> compressed = args.is(at + 1, Option.COMPRESSED.name());
+      case COMPRESSED, UNCOMPRESSED -> compressed = option == Option.COMPRESSED;
+      case ON_DUPLICATE -> onDuplicate = DuplicatePolicy.at(args, at + 1);
+      case TIMESTAMP -> timestampWord = at + 1;
+    }
+    return true;
+  }
+
+  private void note(CommandError error) {
+    fault = fault == null ? error : fault;
   }
 
   /** The given settings, and for the others those of the base. */
@@ -145,7 +193,26 @@ final class Options {
     return labelsFrom > 0;
   }
 
+  /** An invalid request has none. */
   Labels labels(Args args) {
-    return Labels.of(IntStream.range(labelsFrom, labelsTo).mapToObj(args::copy).toList());
+    return hasLabels() && fault == null
+        ? Labels.of(labelWords(args).mapToObj(args::copy).toList())
+        : Labels.NONE;
+  }
+
+  private IntStream labelWords(Args args) {
+    BitSet options = trailing;
+    IntStream words = IntStream.range(labelsFrom, args.count());
+    return options == null ? words : words.filter(word -> !options.get(word));
+  }
+
+  /** The request with its labels last, which is its form in the log. */
+  Args withLabelsLast(Args args) {
+    if (trailing == null) {
+      return args;
+    }
+    IntStream options = IntStream.concat(IntStream.range(0, labelsFrom - 1), trailing.stream());
+    IntStream labels = IntStream.concat(IntStream.of(labelsFrom - 1), labelWords(args));
+    return Args.of(IntStream.concat(options, labels).mapToObj(args::copy).toArray(byte[][]::new));
   }
 }

@@ -13,13 +13,14 @@ final class RuleFormat {
   private static final int WITHOUT_FLAG = 7;
 
   private static final long NO_BUCKET = -1;
+  private static final double MAX_COUNT = 0x1p52;
 
   private RuleFormat() {}
 
   static void write(Series series, int version, ModuleOutput out) {
     out.writeLong(series.rules.size());
     for (Rule rule : series.rules) {
-      Accumulator state = rule.savedState(series.samples, series.floor());
+      Accumulator state = rule.savedState(series.samples, series.ruleFloor(), Effort.UNLIMITED);
       SeriesFormat.writeString(rule.destination, out);
       out.writeLong(rule.buckets.duration());
       out.writeLong(rule.buckets.alignment());
@@ -154,7 +155,11 @@ final class RuleFormat {
 
   /** Returns -1 for a count that further samples could not raise. */
   private static long countOf(double count) {
-    return count < 0x1p52 ? (long) count : -1;
+    return count < MAX_COUNT ? (long) count : -1;
+  }
+
+  static boolean isCount(long count) {
+    return count >= 0 && count < MAX_COUNT;
   }
 
   private static void readArea(Accumulator state, ModuleInput in) throws IOException {

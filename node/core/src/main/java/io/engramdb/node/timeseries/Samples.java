@@ -147,8 +147,70 @@ final class Samples {
     return decoded.times[Block.indexAfter(decoded.times, 0, decoded.count, time) - 1];
   }
 
+  /** The oldest timestamp, or {@link #NONE}. */
+  long firstTime() {
+    byte[] block = blocks.ceiling(0);
+    return block != null ? Block.firstTime(block) : headCount == 0 ? NONE : headTimes[0];
+  }
+
+  /** The timestamp that has that many newer ones, at least a head's, or {@link #NONE}. */
+  long timeBehind(int newer) {
+    int left = newer - headCount;
+    byte[] block = blocks.floor(Long.MAX_VALUE);
+    while (block != null && Block.count(block) <= left) {
+      left -= Block.count(block);
+      block = blocks.floor(Block.firstTime(block) - 1);
+    }
+    return block == null ? NONE : Editor.read(block).times[Block.count(block) - 1 - left];
+  }
+
+  /** As {@link #floor}, but skips NaN. */
+  long floorNumber(long time) {
+    long found = floorNumber(headTimes, headValues, headCount, time);
+    byte[] block = blocks.floor(time);
+    while (found == NONE && block != null) {
+      if (Block.nans(block) < Block.count(block)) {
+        Block decoded = Editor.read(block);
+        found = floorNumber(decoded.times, decoded.values, decoded.count, time);
+      }
+      block = found == NONE ? blocks.floor(Block.firstTime(block) - 1) : null;
+    }
+    return found;
+  }
+
+  private static long floorNumber(long[] times, double[] values, int count, long time) {
+    int at = Block.indexAfter(times, 0, count, time) - 1;
+    while (at >= 0 && Double.isNaN(values[at])) {
+      at--;
+    }
+    return at < 0 ? NONE : times[at];
+  }
+
+  /** The first timestamp after a time whose value is not NaN, or {@link #NONE}. */
+  long numberAfter(long time) {
+    long found = NONE;
+    long passed = time;
+    while (found == NONE && passed < blocks.lastTime()) {
+      byte[] block = Objects.requireNonNull(blocks.ceiling(passed + 1));
+      if (Block.nans(block) < Block.count(block)) {
+        Block decoded = Editor.read(block);
+        found = numberAfter(decoded.times, decoded.values, decoded.count, time);
+      }
+      passed = Block.lastTime(block);
+    }
+    return found == NONE ? numberAfter(headTimes, headValues, headCount, time) : found;
+  }
+
+  private static long numberAfter(long[] times, double[] values, int count, long time) {
+    int at = Block.indexAfter(times, 0, count, time);
+    while (at < count && Double.isNaN(values[at])) {
+      at++;
+    }
+    return at == count ? NONE : times[at];
+  }
+
   OptionalDouble valueAt(long time) {
-    if (time >= lastTime) {
+    if (time >= lastTime || time == NONE) {
       return time == lastTime ? OptionalDouble.of(lastValue) : OptionalDouble.empty();
     }
     byte[] block = blocks.ceiling(time);

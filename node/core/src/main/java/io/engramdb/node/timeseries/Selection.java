@@ -20,13 +20,14 @@ public final class Selection implements AutoCloseable {
   private static final int STEPS_PER_SERIES = 128;
   private static final int STEPS_PER_COLD_READ = 1 << 15;
 
-  /** Has either the samples with the limit of their retention, or a pin. */
+  /** Has either the samples with the limit of their retention and any open bucket, or a pin. */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Pending(
       byte[] key,
       Labels labels,
       @Nullable Samples samples,
       long limit,
+      @Nullable OpenBucket open,
       @Nullable PinnedValue pin) {}
 
   private final LabelQuery query;
@@ -69,11 +70,10 @@ public final class Selection implements AutoCloseable {
       if (query.kind() == LabelQuery.Kind.KEYS) {
         matches.all.add(new Match(member.key, labels, none));
       } else if (entry.isCold() && !needsSource) {
-        pending.add(new Pending(member.key, labels, null, 0, entry.pin()));
+        pending.add(new Pending(member.key, labels, null, 0, null, entry.pin()));
       } else {
         Series series = Series.of(peek(entry, onShard));
-        Samples samples = needsSource ? Links.withOpenBucket(series, values) : series.samples;
-        take(member.key, labels, samples, series.limit());
+        take(member.key, labels, series, needsSource ? OpenBucket.of(series, values) : null);
       }
     }
   }
@@ -85,12 +85,14 @@ public final class Selection implements AutoCloseable {
     return entry.peekValue();
   }
 
-  private void take(byte[] key, Labels labels, Samples samples, long limit) {
-    if (query.range == null) {
+  private void take(byte[] key, Labels labels, Series series, @Nullable OpenBucket open) {
+    Samples samples = series.samples;
+    if (query.range == null && open == null) {
       matches.all.add(new Match(key, labels, Rows.lastOf(samples, effort)));
     } else {
       effort.reserve(samples.unsharedBytes());
-      pending.add(new Pending(key, labels, samples.copy(), limit, null));
+      OpenBucket copy = open == null ? null : open.copy(effort);
+      pending.add(new Pending(key, labels, samples.copy(), series.limit(), copy, null));
     }
   }
 
@@ -110,6 +112,7 @@ public final class Selection implements AutoCloseable {
         limit = series.limit();
       }
       Objects.requireNonNull(samples);
+      samples = each.open == null ? samples : each.open.after(samples, effort);
       Rows rows = scan == null ? Rows.lastOf(samples, effort) : scan.scan(samples, limit);
       matches.all.add(new Match(each.key, each.labels, rows));
       effort.release(coldBytes);

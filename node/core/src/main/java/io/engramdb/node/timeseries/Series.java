@@ -20,12 +20,14 @@ import org.jspecify.annotations.Nullable;
  * The value of a time series key.
  *
  * <p>Retention hides the samples before the {@link #limit}. Those from the {@link #floor} on are
- * kept, so that rules can recompute whole buckets. Older ones count as deleted, although the first
- * block may still hold some.
+ * kept. Older ones count as deleted, although members may still hold different numbers of them.
  */
 final class Series extends ModuleValue implements LinkedValue {
-  private static final int OBJECT_BYTES = 32 + ReferenceWidth.widening(Series.class);
+  private static final int OBJECT_BYTES = 40 + ReferenceWidth.widening(Series.class);
   private static final byte[] NO_KEY = {};
+
+  /** How many samples with wrong timestamps a series that keeps its history can survive. */
+  private static final int UNCONFIRMED_SAMPLES = 128;
 
   /** Set by the database's {@link SeriesIndex}. */
   byte[] key = NO_KEY;
@@ -37,6 +39,12 @@ final class Series extends ModuleValue implements LinkedValue {
   // A series has at most one of these two. Links says whether they are still in force.
   byte @Nullable [] source;
   List<Rule> rules = List.of();
+
+  /**
+   * Whether the newest samples raise no floor, and rules {@linkplain Fold fold} the samples before
+   * it. Otherwise the floor is that of release 0.4. See {@link History}.
+   */
+  boolean keepsHistory;
 
   Series(Settings settings, Labels labels) {
     this.settings = settings;
@@ -56,9 +64,15 @@ final class Series extends ModuleValue implements LinkedValue {
     return settings.retention() == 0 ? 0 : Math.max(0, samples.lastTime - settings.retention());
   }
 
-  /** The limit, or the start of a rule's bucket that contains it. */
+  /**
+   * With a history, the limit that the series had some samples ago. Otherwise the limit, or the
+   * start of a rule's bucket that contains it.
+   */
   long floor() {
     long limit = limit();
+    if (keepsHistory && limit > 0) {
+      return Math.max(0, samples.timeBehind(UNCONFIRMED_SAMPLES) - settings.retention());
+    }
     long floor = limit;
     for (int i = 0; limit > 0 && i < rules.size(); i++) {
       floor = Math.min(floor, rules.get(i).buckets.startOf(limit));
@@ -66,10 +80,27 @@ final class Series extends ModuleValue implements LinkedValue {
     return Math.max(0, floor);
   }
 
+  /** Where rules begin to read. With a history, they have folded exactly what is not stored. */
+  long ruleFloor() {
+    return keepsHistory ? 0 : floor();
+  }
+
   /** Frees the blocks before the floor. Call it after every change that may raise the floor. */
   void trim() {
-    if (settings.retention() > 0 && samples.blocks.firstBlockEnd < limit()) {
+    if (settings.retention() == 0 || samples.blocks.firstBlockEnd >= limit()) {
+      return;
+    }
+    if (!keepsHistory) {
       samples.dropBlocksBefore(floor());
+    } else if (samples.blocks.firstBlockEnd < floor()) {
+      trimExactly();
+    }
+  }
+
+  /** As {@link #trim}. The floor of a history takes a decoded block, so once per head will do. */
+  void trimAfterSample() {
+    if (!keepsHistory || samples.headCount <= 1) {
+      trim();
     }
   }
 
@@ -77,14 +108,47 @@ final class Series extends ModuleValue implements LinkedValue {
   void trimExactly() {
     long floor = floor();
     if (floor > 0) {
+      for (int i = 0; keepsHistory && i < rules.size(); i++) {
+        rules.get(i).fold = rules.get(i).foldBefore(floor, samples);
+      }
       samples.remove(0, floor - 1);
     }
   }
 
-  /** Removes the samples of an inclusive range that is not empty, and returns their number. */
-  long delete(long from, long to) {
+  /** Does nothing if the series keeps its history already. */
+  void beginHistory() {
+    if (keepsHistory) {
+      return;
+    }
     trimExactly();
-    return samples.remove(from, to);
+    for (Rule rule : rules) {
+      // The buckets before that of the limit may have lost samples.
+      Accumulator nothing = new Accumulator(List.of(rule.aggregator));
+      Fold fold = new Fold(rule.buckets.startOf(limit()), Samples.NONE, nothing);
+      rule.replaceFold(limit() == 0 ? Fold.NONE : fold, samples);
+    }
+    keepsHistory = true;
+    trimExactly();
+  }
+
+  /**
+   * The first timestamp at or after a time that a deletion removes, or {@link Samples#NONE}. The
+   * hidden samples of a history go too, because they could return.
+   */
+  long firstToDelete(long time) {
+    return samples.ceiling(Math.max(time, keepsHistory ? floor() : limit()));
+  }
+
+  /** Removes an inclusive range that has samples, and returns the number of visible ones. */
+  long delete(long from, long to) {
+    long first = firstToDelete(from);
+    long firstVisible = Math.max(first, limit());
+    trimExactly();
+    rules.forEach(rule -> rule.forgetFoldIn(from, to, samples));
+    if (first < firstVisible) {
+      samples.remove(first, Math.min(to, firstVisible - 1));
+    }
+    return firstVisible <= to ? samples.remove(firstVisible, to) : 0;
   }
 
   /** Whether IGNORE drops a sample that would be stored under that policy. */
@@ -156,6 +220,7 @@ final class Series extends ModuleValue implements LinkedValue {
     copy.key = key;
     copy.samples = samples.copy();
     copy.source = source;
+    copy.keepsHistory = keepsHistory;
     copy.rules = rules.stream().map(rule -> rule.copy(rule.destination)).toList();
     return copy;
   }
@@ -177,7 +242,21 @@ final class Series extends ModuleValue implements LinkedValue {
   public Series unlinked() {
     Series copy = new Series(settings, labels);
     copy.samples = samples.copy();
+    copy.keepsHistory = keepsHistory;
     copy.trim();
+    return copy;
+  }
+
+  /** The module has no place for a history. */
+  @Override
+  public Series exported() {
+    if (!keepsHistory) {
+      return this;
+    }
+    Series copy = copy();
+    copy.trimExactly();
+    copy.rules.forEach(rule -> rule.replaceFold(Fold.NONE, copy.samples));
+    copy.keepsHistory = false;
     return copy;
   }
 

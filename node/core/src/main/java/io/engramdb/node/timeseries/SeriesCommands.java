@@ -76,9 +76,9 @@ record SeriesCommands(SeriesParameters limits) implements CommandFamily {
         .flags(DENYOOM, FAST)
         .add(STORES, events(MODULE, "ts.create"), reported(Update.CREATES_FILTER));
     table
-        .write("ts.alter", "1.0.0", -2, updated, VERBATIM, SeriesCommands::alter)
+        .write("ts.alter", "1.0.0", -2, updated, EFFECTS, SeriesCommands::alter)
         .flags(DENYOOM)
-        .add(STORES, events(MODULE, "ts.alter"), sent(Update.SETS_SERIES_OPTIONS));
+        .add(STORES, events(MODULE, "ts.alter"), reported(Update.SETS_SERIES_OPTIONS));
     table
         .write("ts.add", "1.0.0", -4, updated, EFFECTS, additions::add)
         .flags(DENYOOM)
@@ -131,7 +131,7 @@ record SeriesCommands(SeriesParameters limits) implements CommandFamily {
 
   /** {@code TS.CREATE key [option ...]}. */
   private void create(ExecutionContext context, Args args, ReplyWriter reply) {
-    Options options = Options.parse(args, 2, Options.Form.CREATE);
+    Options options = Options.parse(context, args, 2, Options.Form.CREATE).requireValid();
     byte[] key = args.copy(1);
     if (context.db().find(key) != null) {
       throw SeriesErrors.of("key already exists");
@@ -147,13 +147,19 @@ record SeriesCommands(SeriesParameters limits) implements CommandFamily {
 
   /** {@code TS.ALTER key [option ...]}. */
   private static void alter(ExecutionContext context, Args args, ReplyWriter reply) {
-    Options options = Options.parse(args, 2, Options.Form.ALTER);
+    Options options = Options.parse(context, args, 2, Options.Form.ALTER).requireValid();
     Entry entry = existing(context, args, 1);
     Series series = Series.of(entry.value());
     Labels labels = options.hasLabels() ? options.labels(args) : series.labels;
     // The labels are also copied out of the request, and into the log.
     context.memory().reserve(2 * HeapCost.ofArray(args.sizeBytes()));
     context.memory().grow(Creation.bytesOf(labels));
+    Args logged = options.withLabelsLast(args);
+    OperationRecorder operations = context.operations();
+    if (operations != null) {
+      operations.report(logged);
+    }
+    context.effects().request(context.db().index(), logged);
     context.db().edit(entry);
     series.trimExactly();
     series.settings = options.over(series.settings);
@@ -179,15 +185,14 @@ record SeriesCommands(SeriesParameters limits) implements CommandFamily {
         }
       }
     }
-    long first = series.samples.ceiling(Math.max(from, series.limit()));
+    long first = series.firstToDelete(from);
     long count = 0;
     if (first != Samples.NONE && first <= to) {
-      long last = series.samples.floor(to);
-      Compaction compaction = new Compaction(context, entry, series);
+      Compaction compaction = new Compaction(context);
       context.db().edit(entry);
       context.effects().request(context.db().index(), args);
-      count = series.delete(first, last);
-      compaction.changed(first, last);
+      count = compaction.delete(series, from, to);
+      compaction.finish();
     }
     Additions.announce(context, args, 1, "ts.del");
     reply.integer(count);

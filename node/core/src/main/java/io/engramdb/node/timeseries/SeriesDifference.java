@@ -17,6 +17,7 @@ final class SeriesDifference {
   private final Samples wanted;
   private final long oldFloor;
   private final long wantedFloor;
+  private final long wantedLimit;
   private final List<byte[][]> commands = new ArrayList<>();
   private final List<byte[]> added = new ArrayList<>();
 
@@ -25,12 +26,16 @@ final class SeriesDifference {
 
   private long removedFrom;
 
+  /** Whether a sample must be added that retention hides, which TS.MADD would refuse. */
+  private boolean addsHidden;
+
   private SeriesDifference(byte[] key, Series old, Series wanted) {
     this.key = key;
     this.old = old.samples;
     this.wanted = wanted.samples;
     oldFloor = old.floor();
     wantedFloor = wanted.floor();
+    wantedLimit = wanted.limit();
   }
 
   /** Returns null unless only samples differ, and neither a rule nor IGNORE could alter them. */
@@ -38,6 +43,7 @@ final class SeriesDifference {
     boolean isPlain =
         old.settings.equals(wanted.settings)
             && Arrays.equals(old.labels.packed, wanted.labels.packed)
+            && old.keepsHistory == wanted.keepsHistory
             && wanted.settings.ignoreTime() == 0
             && old.linkedKeys().isEmpty()
             && wanted.linkedKeys().isEmpty();
@@ -46,7 +52,7 @@ final class SeriesDifference {
 
   /** Deletions come first, because they may lower the limit of retention. */
   @SuppressWarnings("ReferenceEquality") // A shared block needs no comparison.
-  private List<byte[][]> build() {
+  private @Nullable List<byte[][]> build() {
     long from = 0;
     while (true) {
       byte[] block = wanted.blocks.ceiling(from);
@@ -68,7 +74,7 @@ final class SeriesDifference {
       int end = Math.min(added.size(), at + 3 * SAMPLES_PER_COMMAND);
       commands.add(Words.command("ts.madd", key, added.subList(at + 1, end)));
     }
-    return commands;
+    return addsHidden ? null : commands;
   }
 
   private void compare(long from, long to) {
@@ -88,6 +94,7 @@ final class SeriesDifference {
         removedUpTo = before.time();
         before.advance();
       } else {
+        addsHidden |= after.time() < wantedLimit;
         Collections.addAll(added, key, Numbers.bytes(after.time()), Doubles.bytes(after.value()));
         after.advance();
       }

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items of {@code TSDB-TYPE}, in RedisTimeSeries' encodings 5 to 9. A flash record has the same
- * header, followed by the blocks as they are in memory.
+ * The items of {@code TSDB-TYPE}, in RedisTimeSeries' encodings 5 to 9. A series that keeps its
+ * history {@linkplain ModuleType#EXTENDED_ENCODING extends} them by the folds of its rules. A flash
+ * record has the same header, followed by the blocks as they are in memory.
  */
 final class SeriesFormat {
   static final String NAME = "TSDB-TYPE";
@@ -22,6 +23,9 @@ final class SeriesFormat {
 
   static final ModuleType TYPE = type(WITH_NAN);
   private static final ModuleType TYPE_WITHOUT_NAN = type(WITH_IGNORE);
+  private static final ModuleType TYPE_WITH_HISTORY =
+      new ModuleType(
+          NAME, ModuleType.EXTENDED_ENCODING, History.REQUIRED_VERSION, SeriesFormat::load);
 
   private static final int UNCOMPRESSED = 1;
   private static final int COMPRESSED = 2;
@@ -32,8 +36,12 @@ final class SeriesFormat {
     return new ModuleType(NAME, version, TimeSeriesFeature.REQUIRED_VERSION, SeriesFormat::load);
   }
 
-  /** Chooses the older encoding where it loses nothing, because more servers load it. */
   static ModuleType typeOf(Series series) {
+    return series.keepsHistory ? TYPE_WITH_HISTORY : typeOfModule(series);
+  }
+
+  /** Chooses the older encoding where it loses nothing, because more servers load it. */
+  private static ModuleType typeOfModule(Series series) {
     long lastNan = series.samples.lastNanTime;
     boolean needsNan = lastNan != Samples.NONE && lastNan >= series.floor();
     for (int i = 0; i < series.rules.size(); i++) {
@@ -55,6 +63,14 @@ final class SeriesFormat {
     Settings settings = series.settings;
     long floor = series.floor();
     long count = samples.countFrom(floor);
+    int version = out.isLocal() ? WITH_NAN : typeOfModule(series).encodingVersion();
+    if (out.isLocal()) {
+      out.writeLong(series.keepsHistory ? ModuleType.EXTENDED_ENCODING : version);
+    }
+    if (series.keepsHistory) {
+      out.writeLong(version);
+      writeString(Fold.encode(series, out.isLocal() ? 0 : floor), out);
+    }
     writeString(series.key, out);
     out.writeLong(settings.retention());
     out.writeLong(settings.chunkBytes());
@@ -68,7 +84,7 @@ final class SeriesFormat {
     out.writeDouble(settings.ignoreValue());
     out.writeLong(series.labels.count());
     series.labels.words().forEach(word -> writeString(word, out));
-    RuleFormat.write(series, out.isLocal() ? WITH_NAN : typeOf(series).encodingVersion(), out);
+    RuleFormat.write(series, version, out);
     if (out.isLocal()) {
       samples.saveLocally(out);
       return;
@@ -99,7 +115,7 @@ final class SeriesFormat {
   }
 
   private static Series load(ModuleInput in, int version) throws IOException {
-    Series series = readHeader(in, in.isLocal() ? WITH_NAN : version);
+    Series series = readHeader(in, in.isLocal() ? (int) in.readLong() : version);
     if (in.isLocal()) {
       series.samples.loadLocally(in);
     } else {
@@ -111,6 +127,22 @@ final class SeriesFormat {
 
   /** Reads all that precedes the chunks, and returns a series without samples. */
   static Series readHeader(ModuleInput in, int version) throws IOException {
+    if (version != ModuleType.EXTENDED_ENCODING) {
+      return readHeaderOfModule(in, version);
+    }
+    int inner = Math.clamp(in.readLong(), 0, version);
+    byte[] encoded = in.readString();
+    Series series = readHeaderOfModule(in, inner);
+    series.keepsHistory = true;
+    in.reserve((long) Fold.OBJECT_BYTES * series.rules.size());
+    List<Fold> folds = Fold.decode(encoded, series.rules);
+    for (int i = 0; i < folds.size(); i++) {
+      series.rules.get(i).fold = folds.get(i);
+    }
+    return series;
+  }
+
+  private static Series readHeaderOfModule(ModuleInput in, int version) throws IOException {
     if (version < OLDEST || version > WITH_NAN) {
       throw new IOException("only the encodings 5 to 9 of RedisTimeSeries are supported");
     }

@@ -21,7 +21,8 @@ import java.util.List;
  *
  * <p>{@code TS._LOAD key CHUNKS item ...} appends compressed chunks, which take a tenth of the
  * bytes of TS.MADD. {@code TS._LOAD key LINKS item ...} sets the source or the rules with their
- * open buckets, whether or not the other keys have arrived.
+ * open buckets, whether or not the other keys have arrived. For {@code TS._LOAD key HISTORY}, see
+ * {@link History}.
  */
 public final class SeriesParts {
   /** Their chunks stay below {@link ValueDivider#PART_BYTES}. */
@@ -63,6 +64,9 @@ public final class SeriesParts {
       RuleFormat.write(header, SeriesFormat.WITH_NAN, new WordItems.Output(links));
       sink.send(Words.command("TS._LOAD", key, links));
     }
+    if (header.keepsHistory) {
+      sink.send(Words.command("TS._LOAD", key, List.of(History.WORD, Fold.encode(header, 0))));
+    }
     sink.send(Words.command("TS.ALTER", key, header.labels.appendTo(settings.alterableWords())));
   }
 
@@ -84,16 +88,19 @@ public final class SeriesParts {
     }
   }
 
-  /** {@code TS._LOAD key CHUNKS|LINKS item ...}. */
+  /** {@code TS._LOAD key CHUNKS|LINKS|HISTORY item ...}. */
   static void load(ExecutionContext context, Args args, ReplyWriter reply) {
     Entry entry = SeriesCommands.existing(context, args, 1);
     Series series = Series.of(entry.value());
-    if (!series.linkedKeys().isEmpty()) {
+    boolean isHistory = args.is(2, "HISTORY");
+    if (!isHistory && !series.linkedKeys().isEmpty()) {
       throw SeriesErrors.of("a series with a rule takes no further part");
     }
     WordItems.Input in = new WordItems.Input(args, 3, context.memory()::grow);
     try {
-      if (args.is(2, "CHUNKS")) {
+      if (isHistory) {
+        History.load(context, entry, series, args);
+      } else if (args.is(2, "CHUNKS")) {
         loadChunks(context.db(), entry, series, in);
       } else if (args.is(2, "LINKS")) {
         loadLinks(context, entry, series, in);
@@ -130,11 +137,14 @@ public final class SeriesParts {
     Links.set(context.db(), entry, linked.source, linked.rules);
   }
 
-  /** Returns a logged TS._LOAD of chunks as TS.MADD. Redis has no command for the links. */
-  public static byte[][] inRedisDialect(byte[][] effect) {
+  /**
+   * Returns a logged TS._LOAD of chunks as TS.MADD. Redis has no command for the links, and needs
+   * none for a history.
+   */
+  public static List<byte[][]> inRedisDialect(byte[][] effect) {
     Args args = Args.of(effect);
     if (!args.is(2, "CHUNKS")) {
-      return effect;
+      return args.is(2, "HISTORY") ? List.of() : List.<byte[][]>of(effect);
     }
     List<byte[]> words = new ArrayList<>(List.of(Words.ascii("TS.MADD")));
     SampleSink sink =
@@ -145,6 +155,6 @@ public final class SeriesParts {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return words.toArray(byte[][]::new);
+    return List.<byte[][]>of(words.toArray(byte[][]::new));
   }
 }

@@ -5,8 +5,10 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ExecutionContext;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.value.Value;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** TS.GET, TS.RANGE, TS.REVRANGE and TS.INFO. */
 final class SeriesReads {
@@ -23,15 +25,13 @@ final class SeriesReads {
   }
 
   private static Samples samplesOf(ExecutionContext context, Series series, boolean latest) {
-    if (!latest) {
-      return series.samples;
-    }
-    return Links.withOpenBucket(
-        series,
-        key -> {
-          Entry source = context.db().find(key);
-          return source == null ? null : source.value();
-        });
+    OpenBucket open = latest ? OpenBucket.of(series, key -> valueOf(context, key)) : null;
+    return open == null ? series.samples : open.after(series.samples, Effort.UNLIMITED);
+  }
+
+  private static @Nullable Value valueOf(ExecutionContext context, byte[] key) {
+    Entry entry = context.db().find(key);
+    return entry == null ? null : entry.value();
   }
 
   /** {@code TS.GET key [LATEST]}. */

@@ -153,8 +153,11 @@ class SeriesFormatTest {
             Features.installed().valueTypes(),
             words -> {
               assertEquals("+OK\r\n", target.shard.run(Args.of(words)));
-              boolean isOwn = Args.of(words).is(0, "TS._LOAD");
-              redis.shard.run(Args.of(isOwn ? SeriesParts.inRedisDialect(words) : words));
+              if (Args.of(words).is(0, "TS._LOAD")) {
+                SeriesParts.inRedisDialect(words).forEach(each -> redis.shard.run(Args.of(each)));
+              } else {
+                redis.shard.run(Args.of(words));
+              }
             });
     for (String key : List.of("k", "d")) {
       ModuleValue value = series.value(key);
@@ -163,7 +166,8 @@ class SeriesFormatTest {
       division.divide(key.getBytes(ISO_8859_1), value);
     }
     assertEquals(series.data(), target.data());
-    assertEquals(series.data(), redis.data());
+    String reads = "TS.RANGE k - +; TS.RANGE d - + LATEST; TS.QUERYINDEX l=v";
+    assertEquals(series.ask(reads), redis.ask(reads));
   }
 
   @Test
@@ -181,7 +185,11 @@ class SeriesFormatTest {
   @Test
   void damagedPayloadsAreRefusedOrUsable() throws IOException {
     String samples = "TS.MADD k 1 1.5 k 20 -7 k 21 nan k 4000 1e300 k 4001 1e300 k 99999999999 0.1";
+    series.run("TS.CREATE k RETENTION 9; " + RULE + "twa 1000");
+    fill(series, "k", IntStream.range(0, 140).boxed().toList());
+    String withFold = new String(ValueDump.encode(series.value("k")), ISO_8859_1);
     new PayloadFuzz()
+        .from(PayloadFuzz.itemsOf(withFold))
         .from("TS.CREATE k RETENTION 99999999990 LABELS l v", samples)
         .from("TS.CREATE k UNCOMPRESSED DUPLICATE_POLICY SUM IGNORE 1 1", samples)
         .from(PayloadFuzz.itemsOf(new String(inEncoding(9), ISO_8859_1)))

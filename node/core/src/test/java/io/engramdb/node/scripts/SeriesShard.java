@@ -8,13 +8,17 @@ import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.KeyspaceValidator;
+import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.value.ModuleValue;
 import io.engramdb.node.engine.value.ValueLimits;
+import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.node.timeseries.LabelCommands;
 import io.engramdb.node.timeseries.SeriesDefaults;
 import io.engramdb.node.timeseries.SeriesParameters;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.LongToDoubleFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
 /** A shard with all commands on time series. */
@@ -24,7 +28,30 @@ final class SeriesShard {
       new TestShard(new LabelCommands((context, query, reply) -> query.run(context, reply)));
 
   SeriesShard() {
-    shard.keyspaces().features().set(FeatureVersion.LATEST);
+    this(FeatureVersion.LATEST);
+  }
+
+  SeriesShard(FeatureVersion version) {
+    shard.keyspaces().features().set(version);
+  }
+
+  /** A new primary with the values of a member, as its snapshot has them. */
+  static SeriesShard startedFrom(Keyspaces member) {
+    SeriesShard next = new SeriesShard();
+    member.database(0).forEach(entry -> next.restore(entry.key(), ValueDump.encode(entry.value())));
+    return next;
+  }
+
+  void restore(byte[] key, byte[] payload) {
+    byte[] command = "RESTORE".getBytes(ISO_8859_1);
+    assertEquals("+OK\r\n", shard.run(Args.of(command, key, new byte[] {'0'}, payload)));
+  }
+
+  /** Adds a sample at each of these times, in one request. */
+  void add(String key, LongStream times, LongToDoubleFunction value) {
+    StringBuilder request = new StringBuilder("TS.MADD");
+    times.forEach(time -> request.append(" " + key + " " + time + " " + value.applyAsDouble(time)));
+    run(request.toString());
   }
 
   /** Runs requests that are separated by semicolons. Replies have | for each line end. */

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** A series as a sorted map. A destination has no samples of its own, but aggregates its source. */
 @NullMarked
 final class ModelSeries {
+  /** Retention removes nothing on account of this many newest samples. */
+  private static final int UNCONFIRMED = 128;
+
   final String zone;
   final long retention;
   final String policy;
@@ -17,6 +20,9 @@ final class ModelSeries {
 
   /** Includes those that retention hides, because destinations still show them. */
   private final TreeMap<Long, Double> samples;
+
+  /** The source itself no longer has the samples before this time. */
+  private long removedBefore;
 
   /** Null unless this is a destination. */
   private final @Nullable ModelQuery rule;
@@ -81,16 +87,33 @@ final class ModelSeries {
     return time >= newest() && !Double.isNaN(value) && add(time, value, "last");
   }
 
-  /** Returns the number of deleted samples, or -1 for a refusal. */
+  /** Whether a rule makes the server refuse a deletion from that time on. */
+  boolean refusesDeletion(long from) {
+    return limit() > 0 && rules.stream().anyMatch(each -> each.startOf(from) < limit());
+  }
+
+  /** Whether a deletion would open a bucket to changes that has lost samples for good. */
+  boolean uncoversRemoved(long from, long to) {
+    Long newest = to < newest() ? Long.valueOf(newest()) : samples.lowerKey(from);
+    long limit = newest == null ? 0 : Math.max(0, newest - retention);
+    return !rules.isEmpty() && limit < floor();
+  }
+
+  private long floor() {
+    long confirmed = samples.descendingKeySet().stream().skip(UNCONFIRMED).findFirst().orElse(0L);
+    return retention == 0 ? 0 : Math.max(removedBefore, confirmed - retention);
+  }
+
+  /** Returns the number of deleted samples that were visible. */
   int delete(long from, long to) {
-    if (limit() > 0 && rules.stream().anyMatch(each -> each.startOf(from) < limit())) {
-      return -1;
-    }
     if (rules.isEmpty()) {
-      samples.headMap(limit()).clear();
+      samples.headMap(floor()).clear();
+    } else {
+      removedBefore = floor();
     }
-    int before = samples.size();
+    long firstVisible = Math.max(from, limit());
+    int count = firstVisible > to ? 0 : samples.subMap(firstVisible, true, to, true).size();
     samples.subMap(from, true, to, true).clear();
-    return before - samples.size();
+    return count;
   }
 }

@@ -28,6 +28,7 @@ public final class SeriesWorkload {
     String ask(String request) throws IOException;
   }
 
+  private static final int RULES_OF_SOURCE = 6;
   private static final String ERROR = "-ERR|";
   private static final List<String> POLICIES = words("block first last min max sum");
   private static final List<String> REDUCERS =
@@ -61,16 +62,23 @@ public final class SeriesWorkload {
 
   /** Adds a series with up to two rules. Call it at least once before the first step. */
   public void createSeries() throws IOException {
+    createSeries(random.nextInt(3) == 0 ? random.nextInt(50, 3000) : 0, random.nextInt(3));
+  }
+
+  /** Adds a series whose retention is shorter than many buckets of its rules. */
+  public void createSourceWithRetention() throws IOException {
+    createSeries(random.nextInt(20, 600), RULES_OF_SOURCE);
+  }
+
+  private void createSeries(long retention, int rules) throws IOException {
     String key = "{s" + sources.size() + "}";
-    long retention = random.nextInt(3) == 0 ? random.nextInt(50, 3000) : 0;
     ModelSeries source = new ModelSeries(pick(ZONES), retention, pick(POLICIES));
     sources.add(key);
     create(key, source);
-    for (int left = random.nextInt(3); left > 0; left--) {
+    for (int left = rules; left > 0; left--) {
       ModelQuery rule = new ModelQuery();
-      // Retention may remove the sample that a twa would need from before its bucket.
-      rule.aggregators = List.of(aggregator().replace("twa", retention == 0 ? "twa" : "avg"));
-      rule.duration = random.nextInt(5, 400);
+      rule.aggregators = List.of(aggregator());
+      rule.duration = random.nextInt(5, random.nextBoolean() ? 400 : 6000);
       rule.alignment = random.nextBoolean() ? 0 : random.nextInt(500);
       create(key + left, new ModelSeries(pick(ZONES), source, rule));
       String aggregation = rule.aggregators.getFirst() + " " + rule.duration + " " + rule.alignment;
@@ -92,12 +100,21 @@ public final class SeriesWorkload {
   /** Sends one write or query. */
   public void step() throws IOException {
     switch (random.nextInt(12)) {
-      case 0, 1, 2 -> add(pick(sources));
-      case 3, 4 -> addMany(pick(sources));
-      case 5 -> increment(pick(sources));
-      case 6 -> delete(pick(sources));
-      case 7 -> queryLabels();
-      default -> range(pick(List.copyOf(series.keySet())));
+      case 0 -> queryLabels();
+      case 1, 2, 3, 4 -> range(pick(List.copyOf(series.keySet())));
+      default -> write();
+    }
+  }
+
+  /** Changes one source. */
+  public void write() throws IOException {
+    String key = pick(sources);
+    switch (random.nextInt(15)) {
+      case 0 -> addAndDeleteWrongSample(key);
+      case 1, 2 -> increment(key);
+      case 3, 4 -> delete(key);
+      case 5, 6, 7, 8 -> addMany(key);
+      default -> add(key);
     }
   }
 
@@ -117,6 +134,7 @@ public final class SeriesWorkload {
     return switch (random.nextInt(40)) {
       case 0, 1 -> random.nextLong(source.newest() + 1);
       case 2, 3, 4 -> Math.max(0, source.newest() - random.nextInt(60));
+      case 6 -> Math.max(0, source.newest() - source.retention + random.nextInt(3));
       case 5 -> source.newest() + random.nextInt(300);
       default -> source.newest() + random.nextInt(1, 8);
     };
@@ -174,10 +192,26 @@ public final class SeriesWorkload {
     long newest = source.newest();
     long from = Math.max(0, newest - random.nextLong(random.nextBoolean() ? 300 : newest + 1));
     long to = from + random.nextInt(random.nextInt(8) == 0 ? 3000 : 200);
-    // Without its newest sample, a source would show those that the model keeps for its rules.
-    if (to < newest || source.retention == 0 || source.rules.isEmpty()) {
-      int count = source.delete(from, to);
-      check("TS.DEL " + key + " " + from + " " + to, count < 0 ? ERROR : ":" + count + "|");
+    String request = "TS.DEL " + key + " " + from + " " + to;
+    if (source.refusesDeletion(from)) {
+      check(request, ERROR);
+    } else if (!source.uncoversRemoved(from, to)) {
+      check(request, ":" + source.delete(from, to) + "|");
+    }
+  }
+
+  /** A rule with long buckets allows the deletion only while the retention is lifted. */
+  private void addAndDeleteWrongSample(String key) throws IOException {
+    ModelSeries source = model(key);
+    long time = source.newest() + random.nextLong(10_000, 1_000_000_000);
+    check("TS.ADD " + key + " " + time + " 1", timeOrError(source.add(time, 1, "last"), time));
+    boolean isRefused = source.refusesDeletion(time);
+    if (isRefused) {
+      check("TS.ALTER " + key + " RETENTION 0", "+OK|");
+    }
+    check("TS.DEL " + key + " " + time + " +", ":" + source.delete(time, time) + "|");
+    if (isRefused) {
+      check("TS.ALTER " + key + " RETENTION " + source.retention, "+OK|");
     }
   }
 

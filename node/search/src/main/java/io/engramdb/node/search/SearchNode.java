@@ -27,6 +27,7 @@ record SearchNode(
     NodeCursors cursors,
     SearchParameters parameters,
     PartClient client,
+    QueryTurns turns,
     SearchMetrics metrics) {
 
   /** Encoding and merging take well under a millisecond below this, less than changing threads. */
@@ -45,6 +46,7 @@ record SearchNode(
         cursors,
         new SearchParameters(host.config().configuration()),
         client,
+        new QueryTurns(client.ticker(), host.shard().memory().budget(), indexes.memory()),
         new SearchMetrics(indexes, cursors, client));
   }
 

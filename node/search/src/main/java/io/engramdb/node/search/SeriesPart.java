@@ -25,14 +25,25 @@ import io.engramdb.node.timeseries.Matches;
 import io.engramdb.node.timeseries.Selection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Computes a shard's part of a label query, within the query's budget. */
-record SeriesPart(SearchNode node, LabelQuery query, int database, QueryBudget budget)
+/** Computes a shard's part of a label query, within the query's budget and a limit of bytes. */
+@SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
+record SeriesPart(SearchNode node, LabelQuery query, int database, QueryBudget budget, long maxBytes)
     implements Gather.Source<Matches>, Effort {
 
   /** A primary that cannot confirm a read within this time is asked again. */
   private static final long CONFIRM_MS = 5000;
+
+  /** Tells another node that its query may fit later. */
+  static final CommandError BUSY =
+      new CommandError("OOM", "command not allowed because other queries use the memory.");
+
+  /** Also recognizes the error after its way between nodes. */
+  static boolean isBusy(RuntimeException failure) {
+    return failure instanceof CommandError && Objects.equals(BUSY.getMessage(), failure.getMessage());
+  }
 
   @Override
   public PartRequest request() {
@@ -117,6 +128,9 @@ record SeriesPart(SearchNode node, LabelQuery query, int database, QueryBudget b
   @Override
   public void reserve(long bytes) {
     budget.reserve(bytes);
+    if (budget.reservedBytes() > maxBytes) {
+      throw CommandError.DOES_NOT_FIT;
+    }
   }
 
   @Override

@@ -21,6 +21,12 @@ public record ModuleType(
   /** The one name that is no module's. RDB stores such values as type 28, from version 14 on. */
   public static final String ARRAY = "array";
 
+  /**
+   * An encoding that only Engram reads. Its items are the number of one of the module's encodings,
+   * a string with Engram's additions, and the items of that encoding. An export drops the first two.
+   */
+  public static final int EXTENDED_ENCODING = 1000;
+
   private static final int MAX_ENCODING_VERSION = 1023;
 
   /** Reads what {@link ModuleValue#save} or a Redis module wrote. Any thread. */

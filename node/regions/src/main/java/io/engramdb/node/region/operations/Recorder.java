@@ -170,6 +170,11 @@ public final class Recorder implements WriteRecorder {
   }
 
   @Override
+  public boolean supportsSeriesHistory() {
+    return sink.groupVersion().supportsSeriesHistory();
+  }
+
+  @Override
   public void shrinkingTo(long bytes) {
     remainingBytes = bytes;
   }
