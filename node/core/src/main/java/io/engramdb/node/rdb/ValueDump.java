@@ -67,7 +67,8 @@ public final class ValueDump {
   /** Whether a valid payload has {@link ModuleType#EXTENDED_ENCODING}. */
   public static boolean isExtended(byte[] array, int offset) {
     return array[offset] == MODULE_TYPE
-        && (ByteBuffer.wrap(array).getShort(offset + MODULE_HEAD_BYTES - Short.BYTES) & ENCODING_MASK)
+        && (ByteBuffer.wrap(array).getShort(offset + MODULE_HEAD_BYTES - Short.BYTES)
+                & ENCODING_MASK)
             == ModuleType.EXTENDED_ENCODING;
   }
 

@@ -515,7 +515,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     if (memoryWait == null) {
       memoryWait = registry.newMemoryWait(this);
     }
-    memoryWait.await(missingBytes);
+    memoryWait.await(missingBytes, spec != null && spec.onlyReads());
   }
 
   /** Closes the reply of what the executor ran last. */

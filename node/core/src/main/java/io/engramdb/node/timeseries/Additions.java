@@ -43,7 +43,8 @@ record Additions(SeriesParameters limits) {
   void add(ExecutionContext context, Args args, ReplyWriter reply) {
     long time = timestamp(context, args, 2);
     double value = value(context, args, 3);
-    Options options = Options.parse(context, args, isMarked(context, args) ? 5 : 4, Options.Form.ADD);
+    Options options =
+        Options.parse(context, args, isMarked(context, args) ? 5 : 4, Options.Form.ADD);
     Entry found = find(context, args, options);
     prepare(context, found, time);
     if (context.operations() != null) {
@@ -87,7 +88,8 @@ record Additions(SeriesParameters limits) {
   }
 
   /** The policy that a TS.ADD will follow. */
-  private DuplicatePolicy policyOf(ExecutionContext context, Args args, Options options, @Nullable Entry entry) {
+  private DuplicatePolicy policyOf(
+      ExecutionContext context, Args args, Options options, @Nullable Entry entry) {
     if (options.onDuplicate != null) {
       return options.onDuplicate;
     }

@@ -25,6 +25,9 @@ final class BlockTree {
   /** Either all blocks or all nodes. */
   private final Object[] children;
 
+  /** Whether a value is not NaN; null until a search has asked. Any thread may set it. */
+  private @Nullable Boolean hasNumber;
+
   private BlockTree(long[] lastTimes, Object[] children) {
     this.lastTimes = lastTimes;
     this.children = children;
@@ -58,6 +61,53 @@ final class BlockTree {
       }
     }
     return null;
+  }
+
+  /** As {@link #ceiling}, but skips the blocks that have only NaN. */
+  byte @Nullable [] ceilingWithNumber(long time) {
+    for (int at = indexOf(time); at < children.length; at++) {
+      byte[] block =
+          children[at] instanceof BlockTree node
+              ? (node.hasNumber() ? node.ceilingWithNumber(time) : null)
+              : (byte[]) children[at];
+      if (block != null && hasNumber(block)) {
+        return block;
+      }
+    }
+    return null;
+  }
+
+  /** As {@link #floor}, but skips the blocks that have only NaN. */
+  byte @Nullable [] floorWithNumber(long time) {
+    for (int at = Math.min(indexOf(time), children.length - 1); at >= 0; at--) {
+      byte[] block =
+          children[at] instanceof BlockTree node
+              ? (node.hasNumber() ? node.floorWithNumber(time) : null)
+              : (byte[]) children[at];
+      if (block != null && Block.firstTime(block) <= time && hasNumber(block)) {
+        return block;
+      }
+    }
+    return null;
+  }
+
+  private boolean hasNumber() {
+    Boolean known = hasNumber;
+    if (known == null) {
+      known = false;
+      for (int at = 0; !known && at < children.length; at++) {
+        known =
+            children[at] instanceof BlockTree node
+                ? node.hasNumber()
+                : hasNumber((byte[]) children[at]);
+      }
+      hasNumber = known;
+    }
+    return known;
+  }
+
+  private static boolean hasNumber(byte[] block) {
+    return Block.nans(block) < Block.count(block);
   }
 
   /** Whether more than that many blocks overlap an inclusive range. */

@@ -26,7 +26,7 @@ final class History {
   /** Whether the series must switch before it takes a sample, because that will hide another. */
   static boolean isDue(ExecutionContext context, Series series, long time) {
     long retention = series.settings.retention();
-    return !series.keepsHistory
+    return !series.keepsHistory()
         && retention > 0
         && time > series.samples.lastTime
         && !series.samples.isEmpty()

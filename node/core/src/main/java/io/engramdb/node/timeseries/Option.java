@@ -61,8 +61,7 @@ enum Option {
       case COMPRESSED, UNCOMPRESSED -> null;
       case RETENTION -> args.longOr(value, -1) < 0 ? SeriesErrors.malformed(name()) : null;
       case CHUNK_SIZE -> checkChunkSize(args.longOr(value, -1));
-      case IGNORE ->
-          checkIgnore(args.longOr(value, Long.MIN_VALUE), Words.number(args, value + 1));
+      case IGNORE -> checkIgnore(args.longOr(value, Long.MIN_VALUE), Words.number(args, value + 1));
       case DUPLICATE_POLICY, ON_DUPLICATE ->
           unless(DuplicatePolicy.at(args, value) != null, "Unknown DUPLICATE_POLICY");
       case ENCODING ->

@@ -93,8 +93,7 @@ final class Options {
     int at = first;
     while (at < args.count()) {
       Option option = Option.at(args, at, form);
-      if (option != null
-          && (isLogged ? trailsInLog(option, args, at) : trails(option, args, at))) {
+      if (option != null && (isLogged ? trailsInLog(option, args, at) : trails(option, args, at))) {
         take(option, args, at);
         trailing = trailing == null ? new BitSet() : trailing;
         trailing.set(at, at + option.words);

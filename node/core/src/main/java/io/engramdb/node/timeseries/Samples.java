@@ -30,6 +30,9 @@ final class Samples {
 
   final boolean compressed;
 
+  /** See {@link Series#keepsHistory}. Here it takes no memory, and every copy has it. */
+  boolean keepsHistory;
+
   // Only this class changes these.
   BlockTree blocks = BlockTree.EMPTY;
   int blockCount;
@@ -81,6 +84,7 @@ final class Samples {
 
   Samples copy() {
     Samples copy = new Samples(compressed);
+    copy.keepsHistory = keepsHistory;
     copy.blocks = blocks;
     copy.blockCount = blockCount;
     copy.headTimes = headCount == 0 ? NO_TIMES : Arrays.copyOf(headTimes, headCount);
@@ -167,13 +171,11 @@ final class Samples {
   /** As {@link #floor}, but skips NaN. */
   long floorNumber(long time) {
     long found = floorNumber(headTimes, headValues, headCount, time);
-    byte[] block = blocks.floor(time);
-    while (found == NONE && block != null) {
-      if (Block.nans(block) < Block.count(block)) {
-        Block decoded = Editor.read(block);
-        found = floorNumber(decoded.times, decoded.values, decoded.count, time);
-      }
-      block = found == NONE ? blocks.floor(Block.firstTime(block) - 1) : null;
+    byte[] block = found == NONE ? blocks.floorWithNumber(time) : null;
+    while (block != null) {
+      Block decoded = Editor.read(block);
+      found = floorNumber(decoded.times, decoded.values, decoded.count, time);
+      block = found == NONE ? blocks.floorWithNumber(Block.firstTime(block) - 1) : null;
     }
     return found;
   }
@@ -191,11 +193,12 @@ final class Samples {
     long found = NONE;
     long passed = time;
     while (found == NONE && passed < blocks.lastTime()) {
-      byte[] block = Objects.requireNonNull(blocks.ceiling(passed + 1));
-      if (Block.nans(block) < Block.count(block)) {
-        Block decoded = Editor.read(block);
-        found = numberAfter(decoded.times, decoded.values, decoded.count, time);
+      byte[] block = blocks.ceilingWithNumber(passed + 1);
+      if (block == null) {
+        break;
       }
+      Block decoded = Editor.read(block);
+      found = numberAfter(decoded.times, decoded.values, decoded.count, time);
       passed = Block.lastTime(block);
     }
     return found == NONE ? numberAfter(headTimes, headValues, headCount, time) : found;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * kept. Older ones count as deleted, although members may still hold different numbers of them.
  */
 final class Series extends ModuleValue implements LinkedValue {
-  private static final int OBJECT_BYTES = 40 + ReferenceWidth.widening(Series.class);
+  private static final int OBJECT_BYTES = 32 + ReferenceWidth.widening(Series.class);
   private static final byte[] NO_KEY = {};
 
   /** How many samples with wrong timestamps a series that keeps its history can survive. */
@@ -40,12 +40,6 @@ final class Series extends ModuleValue implements LinkedValue {
   byte @Nullable [] source;
   List<Rule> rules = List.of();
 
-  /**
-   * Whether the newest samples raise no floor, and rules {@linkplain Fold fold} the samples before
-   * it. Otherwise the floor is that of release 0.4. See {@link History}.
-   */
-  boolean keepsHistory;
-
   Series(Settings settings, Labels labels) {
     this.settings = settings;
     this.labels = labels;
@@ -59,6 +53,14 @@ final class Series extends ModuleValue implements LinkedValue {
     throw CommandError.WRONG_TYPE;
   }
 
+  /**
+   * Whether the newest samples raise no floor, and rules {@linkplain Fold fold} the samples before
+   * it. Otherwise the floor is that of release 0.4. See {@link History}.
+   */
+  boolean keepsHistory() {
+    return samples.keepsHistory;
+  }
+
   /** The oldest timestamp that clients may read or write. */
   long limit() {
     return settings.retention() == 0 ? 0 : Math.max(0, samples.lastTime - settings.retention());
@@ -70,7 +72,7 @@ final class Series extends ModuleValue implements LinkedValue {
    */
   long floor() {
     long limit = limit();
-    if (keepsHistory && limit > 0) {
+    if (keepsHistory() && limit > 0) {
       return Math.max(0, samples.timeBehind(UNCONFIRMED_SAMPLES) - settings.retention());
     }
     long floor = limit;
@@ -82,7 +84,7 @@ final class Series extends ModuleValue implements LinkedValue {
 
   /** Where rules begin to read. With a history, they have folded exactly what is not stored. */
   long ruleFloor() {
-    return keepsHistory ? 0 : floor();
+    return keepsHistory() ? 0 : floor();
   }
 
   /** Frees the blocks before the floor. Call it after every change that may raise the floor. */
@@ -90,7 +92,7 @@ final class Series extends ModuleValue implements LinkedValue {
     if (settings.retention() == 0 || samples.blocks.firstBlockEnd >= limit()) {
       return;
     }
-    if (!keepsHistory) {
+    if (!keepsHistory()) {
       samples.dropBlocksBefore(floor());
     } else if (samples.blocks.firstBlockEnd < floor()) {
       trimExactly();
@@ -99,7 +101,7 @@ final class Series extends ModuleValue implements LinkedValue {
 
   /** As {@link #trim}. The floor of a history takes a decoded block, so once per head will do. */
   void trimAfterSample() {
-    if (!keepsHistory || samples.headCount <= 1) {
+    if (!keepsHistory() || samples.headCount <= 1) {
       trim();
     }
   }
@@ -108,7 +110,7 @@ final class Series extends ModuleValue implements LinkedValue {
   void trimExactly() {
     long floor = floor();
     if (floor > 0) {
-      for (int i = 0; keepsHistory && i < rules.size(); i++) {
+      for (int i = 0; keepsHistory() && i < rules.size(); i++) {
         rules.get(i).fold = rules.get(i).foldBefore(floor, samples);
       }
       samples.remove(0, floor - 1);
@@ -117,7 +119,7 @@ final class Series extends ModuleValue implements LinkedValue {
 
   /** Does nothing if the series keeps its history already. */
   void beginHistory() {
-    if (keepsHistory) {
+    if (keepsHistory()) {
       return;
     }
     trimExactly();
@@ -127,7 +129,7 @@ final class Series extends ModuleValue implements LinkedValue {
       Fold fold = new Fold(rule.buckets.startOf(limit()), Samples.NONE, nothing);
       rule.replaceFold(limit() == 0 ? Fold.NONE : fold, samples);
     }
-    keepsHistory = true;
+    samples.keepsHistory = true;
     trimExactly();
   }
 
@@ -136,7 +138,7 @@ final class Series extends ModuleValue implements LinkedValue {
    * hidden samples of a history go too, because they could return.
    */
   long firstToDelete(long time) {
-    return samples.ceiling(Math.max(time, keepsHistory ? floor() : limit()));
+    return samples.ceiling(Math.max(time, keepsHistory() ? floor() : limit()));
   }
 
   /** Removes an inclusive range that has samples, and returns the number of visible ones. */
@@ -220,7 +222,6 @@ final class Series extends ModuleValue implements LinkedValue {
     copy.key = key;
     copy.samples = samples.copy();
     copy.source = source;
-    copy.keepsHistory = keepsHistory;
     copy.rules = rules.stream().map(rule -> rule.copy(rule.destination)).toList();
     return copy;
   }
@@ -242,7 +243,6 @@ final class Series extends ModuleValue implements LinkedValue {
   public Series unlinked() {
     Series copy = new Series(settings, labels);
     copy.samples = samples.copy();
-    copy.keepsHistory = keepsHistory;
     copy.trim();
     return copy;
   }
@@ -250,13 +250,13 @@ final class Series extends ModuleValue implements LinkedValue {
   /** The module has no place for a history. */
   @Override
   public Series exported() {
-    if (!keepsHistory) {
+    if (!keepsHistory()) {
       return this;
     }
     Series copy = copy();
     copy.trimExactly();
     copy.rules.forEach(rule -> rule.replaceFold(Fold.NONE, copy.samples));
-    copy.keepsHistory = false;
+    copy.samples.keepsHistory = false;
     return copy;
   }
 

@@ -43,7 +43,7 @@ final class SeriesDifference {
     boolean isPlain =
         old.settings.equals(wanted.settings)
             && Arrays.equals(old.labels.packed, wanted.labels.packed)
-            && old.keepsHistory == wanted.keepsHistory
+            && old.keepsHistory() == wanted.keepsHistory()
             && wanted.settings.ignoreTime() == 0
             && old.linkedKeys().isEmpty()
             && wanted.linkedKeys().isEmpty();

@@ -37,7 +37,7 @@ final class SeriesFormat {
   }
 
   static ModuleType typeOf(Series series) {
-    return series.keepsHistory ? TYPE_WITH_HISTORY : typeOfModule(series);
+    return series.keepsHistory() ? TYPE_WITH_HISTORY : typeOfModule(series);
   }
 
   /** Chooses the older encoding where it loses nothing, because more servers load it. */
@@ -65,9 +65,9 @@ final class SeriesFormat {
     long count = samples.countFrom(floor);
     int version = out.isLocal() ? WITH_NAN : typeOfModule(series).encodingVersion();
     if (out.isLocal()) {
-      out.writeLong(series.keepsHistory ? ModuleType.EXTENDED_ENCODING : version);
+      out.writeLong(series.keepsHistory() ? ModuleType.EXTENDED_ENCODING : version);
     }
-    if (series.keepsHistory) {
+    if (series.keepsHistory()) {
       out.writeLong(version);
       writeString(Fold.encode(series, out.isLocal() ? 0 : floor), out);
     }
@@ -133,7 +133,7 @@ final class SeriesFormat {
     int inner = Math.clamp(in.readLong(), 0, version);
     byte[] encoded = in.readString();
     Series series = readHeaderOfModule(in, inner);
-    series.keepsHistory = true;
+    series.samples.keepsHistory = true;
     in.reserve((long) Fold.OBJECT_BYTES * series.rules.size());
     List<Fold> folds = Fold.decode(encoded, series.rules);
     for (int i = 0; i < folds.size(); i++) {

@@ -64,7 +64,7 @@ public final class SeriesParts {
       RuleFormat.write(header, SeriesFormat.WITH_NAN, new WordItems.Output(links));
       sink.send(Words.command("TS._LOAD", key, links));
     }
-    if (header.keepsHistory) {
+    if (header.keepsHistory()) {
       sink.send(Words.command("TS._LOAD", key, List.of(History.WORD, Fold.encode(header, 0))));
     }
     sink.send(Words.command("TS.ALTER", key, header.labels.appendTo(settings.alterableWords())));

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.FeatureVersion;
+import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.rdb.ExportWriter;
+import io.engramdb.node.rdb.ModuleDivision;
 import io.engramdb.node.rdb.ValueDump;
 import io.engramdb.snapshot.rdb.ModuleData;
 import io.engramdb.snapshot.rdb.RdbKey;
@@ -149,6 +151,18 @@ class SeriesHistoryTest {
         ":995|*2|:0|+499500|*2|:0|+0|*2|:0|+500|*2|:0|+83333.25|",
         series.ask("TS.ADD k 995 995; TS.GET sum; TS.GET min; TS.GET twa; TS.GET var.p"));
     series.checkReplicas();
+  }
+
+  @Test
+  void partsKeepAHistoryWithoutRules() throws IOException {
+    series.run("TS.CREATE k RETENTION 10; TS.MADD k 1 1 k " + FUTURE + " 2");
+    SeriesShard target = new SeriesShard();
+    new ModuleDivision(
+            Features.installed().valueTypes(),
+            words -> assertEquals("+OK\r\n", target.shard.run(Args.of(words))))
+        .divide(new byte[] {'k'}, series.value("k"));
+    assertEquals(":1|*2|:1|+1|", target.ask("TS.DEL k 2 +; TS.GET k"));
+    target.checkReplicas();
   }
 
   @Test

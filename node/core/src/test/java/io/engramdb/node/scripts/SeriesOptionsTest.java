@@ -145,8 +145,10 @@ class SeriesOptionsTest {
     "all, TS.REVRANGE d 0 99, latest times values count buckets",
     "all, TS.MGET, latest with filter",
     "all, TS.MGET, latest selected filter",
-    "NRedisStack go-redis rueidis Jedis, TS.MRANGE 0 99, latest times values with count buckets filter group",
-    "NRedisStack go-redis rueidis Jedis, TS.MREVRANGE 0 99, latest times values selected count buckets filter",
+    "NRedisStack go-redis rueidis Jedis, TS.MRANGE 0 99, latest times values with count buckets"
+        + " filter group",
+    "NRedisStack go-redis rueidis Jedis, TS.MREVRANGE 0 99, latest times values selected count"
+        + " buckets filter",
     "node-redis, TS.MRANGE 0 99, latest times values count buckets selected filter group",
     "node-redis, TS.MREVRANGE 0 99, latest times values count buckets with filter"
   })
@@ -232,7 +234,8 @@ class SeriesOptionsTest {
     series.run("TS.ADD k 3 1 LABELS path a,b odd; TS.ADD k 3 2 LABELS path (a) ON_DUPLICATE SUM");
     assertEquals("*1|*2|:3|+3|", series.ask("TS.RANGE k 3 3"));
     for (String refused :
-        List.of("TS.ADD new 1 1 LABELS path a,b", "TS.ADD k 4 1 ON_DUPLICATE x", "TS.ALTER k a b")) {
+        List.of(
+            "TS.ADD new 1 1 LABELS path a,b", "TS.ADD k 4 1 ON_DUPLICATE x", "TS.ALTER k a b")) {
       assertTrue(series.ask(refused).startsWith("-ERR TSDB"), refused);
     }
     series.checkReplicas();

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class SeriesRulesTest {
   private static final List<String> AGGREGATORS =
-      List.of("avg sum min max range count first last std.p var.s twa countNaN countAll".split(" "));
+      List.of(
+          "avg sum min max range count first last std.p var.s twa countNaN countAll".split(" "));
 
   private SeriesShard series = new SeriesShard();
 
@@ -112,6 +113,19 @@ class SeriesRulesTest {
 
   private static double lastNumber(String reply) {
     return Double.parseDouble(reply.substring(reply.lastIndexOf('+') + 1, reply.length() - 1));
+  }
+
+  @Test
+  void aTimeWeightedAverageReachesAcrossALongRunOfNan() {
+    series.run("TS.CREATE k DUPLICATE_POLICY LAST; TS.CREATE d");
+    series.run("TS.CREATERULE k d AGGREGATION twa 9000");
+    series.add("k", LongStream.range(0, 40_000), time -> time % 39_999 == 0 ? 1 : Double.NaN);
+    for (long time : List.of(20_000L, 1L, 39_998L, 10_000L, 30_000L)) {
+      series.run("TS.ADD k " + time + " " + time % 7);
+      assertEquals(
+          series.ask("TS.RANGE k - + AGGREGATION twa 9000"), series.ask("TS.RANGE d - + LATEST"));
+    }
+    series.checkReplicas();
   }
 
   @Test

@@ -30,7 +30,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Computes a shard's part of a label query, within the query's budget and a limit of bytes. */
 @SuppressWarnings("StaticAssignmentOfThrowable") // A CommandError has no stack trace.
-record SeriesPart(SearchNode node, LabelQuery query, int database, QueryBudget budget, long maxBytes)
+record SeriesPart(
+    SearchNode node, LabelQuery query, int database, QueryBudget budget, long maxBytes)
     implements Gather.Source<Matches>, Effort {
 
   /** A primary that cannot confirm a read within this time is asked again. */
@@ -42,7 +43,8 @@ record SeriesPart(SearchNode node, LabelQuery query, int database, QueryBudget b
 
   /** Also recognizes the error after its way between nodes. */
   static boolean isBusy(RuntimeException failure) {
-    return failure instanceof CommandError && Objects.equals(BUSY.getMessage(), failure.getMessage());
+    return failure instanceof CommandError
+        && Objects.equals(BUSY.getMessage(), failure.getMessage());
   }
 
   @Override

@@ -32,7 +32,8 @@ class SeriesTurnsTest {
   void simultaneousQueriesWaitTheirTurn(@TempDir Path root) throws Exception {
     try (TestCluster cluster = new TestCluster(root, 2)) {
       for (int node = 0; node < 2; node++) {
-        cluster.start(node, List.of(node), "cluster-enabled yes", "cluster-slots " + SLOTS.get(node));
+        cluster.start(
+            node, List.of(node), "cluster-enabled yes", "cluster-slots " + SLOTS.get(node));
       }
       for (int node = 0; node < 2; node++) {
         cluster.await(node, "MODULE LIST", "timeseries");

@@ -112,7 +112,9 @@ public final class RedisDialect {
       case "TOPK.INCRBY" -> to.add(with(effect, name, 5));
       case "VSET.LOAD" ->
           throw new UnsayableException("VSET.LOAD: no command of Redis sets a quantized vector");
-      case "TS._LOAD" -> SeriesParts.inRedisDialect(words).forEach(each -> to.add(new Effect(effect.database(), each)));
+      case "TS._LOAD" ->
+          SeriesParts.inRedisDialect(words)
+              .forEach(each -> to.add(new Effect(effect.database(), each)));
       default -> to.add(effect);
     }
   }

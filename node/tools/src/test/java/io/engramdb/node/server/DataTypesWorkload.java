@@ -81,7 +81,11 @@ final class DataTypesWorkload {
 
   void createKeys() throws IOException {
     for (String tag : TAGS) {
-      series.createSeries();
+      if (tag.equals(TAGS.get(1))) {
+        series.createSourceWithRetention();
+      } else {
+        series.createSeries();
+      }
       run("CF.RESERVE " + tag + "cuckoo 32 EXPANSION 2");
       run("CMS.INITBYDIM " + tag + "counts 20 3");
       run("CMS.INITBYDIM " + tag + "merged 20 3");

@@ -23,7 +23,8 @@ public record ModuleType(
 
   /**
    * An encoding that only Engram reads. Its items are the number of one of the module's encodings,
-   * a string with Engram's additions, and the items of that encoding. An export drops the first two.
+   * a string with Engram's additions, and the items of that encoding. An export drops the first
+   * two.
    */
   public static final int EXTENDED_ENCODING = 1000;
 

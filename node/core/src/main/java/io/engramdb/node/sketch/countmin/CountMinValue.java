@@ -15,6 +15,7 @@ import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.sketch.Grid;
 import io.engramdb.node.sketch.Sketches;
 import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A count-min sketch: an item's count is at most the least of its counters. */
@@ -24,6 +25,9 @@ final class CountMinValue extends ModuleValue implements Lendable {
 
   /** This object and its grid. */
   private static final int OVERHEAD_BYTES = 48 + ReferenceWidth.widening(CountMinValue.class);
+
+  /** A sum reads this many cells of one source after the other, which stay in the CPU's cache. */
+  private static final int CELLS_PER_PASS = 1024;
 
   final Grid grid;
   private final byte[] counters;
@@ -83,16 +87,20 @@ final class CountMinValue extends ModuleValue implements Lendable {
   static @Nullable CountMinValue sum(CountMinValue[] sources, long[] weights) {
     CountMinValue sum = new CountMinValue(sources[0].grid);
     int cells = (int) sum.grid.cells();
+    long[] counts = new long[Math.min(cells, CELLS_PER_PASS)];
     try {
-      for (int cell = 0; cell < cells; cell++) {
-        long count = 0;
+      for (int first = 0; first < cells; first += counts.length) {
+        int length = Math.min(counts.length, cells - first);
+        Arrays.fill(counts, 0);
         for (int i = 0; i < sources.length; i++) {
-          count = plusProduct(count, Grid.get(sources[i].counters, cell), weights[i]);
+          sources[i].addTo(counts, first, length, weights[i]);
         }
-        if (count < 0 || count > Grid.MAX_COUNT) {
-          return null;
+        for (int at = 0; at < length; at++) {
+          if (counts[at] < 0 || counts[at] > Grid.MAX_COUNT) {
+            return null;
+          }
+          Grid.set(sum.counters, first + at, counts[at]);
         }
-        Grid.set(sum.counters, cell, count);
       }
       for (int i = 0; i < sources.length; i++) {
         sum.total = plusProduct(sum.total, sources[i].total, weights[i]);
@@ -101,6 +109,12 @@ final class CountMinValue extends ModuleValue implements Lendable {
       return null;
     }
     return sum.total < 0 ? null : sum;
+  }
+
+  private void addTo(long[] counts, int firstCell, int length, long weight) {
+    for (int at = 0; at < length; at++) {
+      counts[at] = plusProduct(counts[at], Grid.get(counters, firstCell + at), weight);
+    }
   }
 
   private static long plusProduct(long sum, long count, long weight) {
