@@ -30,6 +30,7 @@ record SearchNode(
     IndexUsage usage,
     SearchParameters parameters,
     PartClient client,
+    QueryTurns turns,
     SearchMetrics metrics) {
 
   /** Encoding and merging take well under a millisecond below this, less than changing threads. */
@@ -52,6 +53,7 @@ record SearchNode(
         usage,
         new SearchParameters(host.config().configuration()),
         client,
+        new QueryTurns(client.ticker(), host.shard().memory().budget(), indexes.memory()),
         new SearchMetrics(indexes, cursors, client));
   }
 
