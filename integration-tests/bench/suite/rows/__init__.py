@@ -16,6 +16,7 @@ from .encryption import three_zones as encrypted_zones
 from .endpoint import endpoint
 from .flash import flash, hot_reads
 from .hashes import hashes, save
+from .imports import import_memory, imports
 from .indexes import indexes
 from .lag import lag
 from .large_values import large_values
@@ -93,6 +94,8 @@ ROWS = [
     once("hashes", "millions of small hashes: pauses, and a restart vs Redis", hashes),
     once("absence", "while a replica returns that missed 2 GB vs before", absence.absence),
     once("moves", "while slots move between two shards vs before", moves),
+    once("import", "engram import with SCAN vs PSYNC: rate, and the writers' stop", imports),
+    once("importsize", "the memory of an import with SCAN: ten times the keys", import_memory),
     Row("flash", "five times the memory in data vs Kvrocks", flash, ("kvrocks",)),
     Row("hotreads", "hot reads beside reads from flash vs alone", hot_reads),
     once("idle", "idle three-zone cluster", lifecycle.idle),

@@ -25,7 +25,7 @@ final class CustomerLoad implements AutoCloseable {
   /** Customers that are read one by one as well; the list reads the hash of each. */
   private static final int READ_ALONE = 300;
 
-  private final SampleService service;
+  private volatile SampleService service;
   private final Map<String, Map<String, String>> acknowledged = new ConcurrentHashMap<>();
   private final AtomicInteger sequence = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
@@ -83,6 +83,11 @@ final class CustomerLoad implements AutoCloseable {
 
   void stop() {
     worker.stop();
+  }
+
+  /** Makes the checks of a stopped load ask another service. */
+  void switchTo(SampleService other) {
+    service = other;
   }
 
   /** Every acknowledged customer is in the list with all its fields; some are read alone too. */

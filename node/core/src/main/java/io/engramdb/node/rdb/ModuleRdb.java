@@ -30,8 +30,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A failure of the items' source or receiver passes through the type's code as an {@link
  * UncheckedIOException}, so that it is not mistaken for a malformed value.
  */
-final class ModuleRdb {
+public final class ModuleRdb {
   private ModuleRdb() {}
+
+  /** Converts a value to its type's current encoding, in which equal values have equal items. */
+  public static ModuleData normalize(ModuleData data, ModuleTypes types) throws RdbRefusal {
+    return save(load(data, types, _ -> {}));
+  }
 
   /** Returns items that share no memory with the value. */
   static ModuleData save(ModuleValue value) {

@@ -29,6 +29,8 @@ final class RandomWriter implements AutoCloseable {
   private @Nullable Thread thread;
   private int unique;
   private boolean shortLived = true;
+  private boolean unannounced = true;
+  private String tag = "{t}";
 
   /**
    * A writer.
@@ -44,6 +46,18 @@ final class RandomWriter implements AutoCloseable {
   /** What it writes changes nothing any more when it is over. */
   RandomWriter withoutShortLived() {
     shortLived = false;
+    return this;
+  }
+
+  /** It neither swaps nor flushes databases, which sends no keyspace event. */
+  RandomWriter withoutSwaps() {
+    unannounced = false;
+    return this;
+  }
+
+  /** Chooses the slot of a writer with one database. */
+  RandomWriter withTag(String hashTag) {
+    tag = hashTag;
     return this;
   }
 
@@ -95,7 +109,7 @@ final class RandomWriter implements AutoCloseable {
   }
 
   private String key(String type) {
-    return (databases == 1 ? "{t}" : "") + type + random.nextInt(KEYS);
+    return (databases == 1 ? tag : "") + type + random.nextInt(KEYS);
   }
 
   private String any() {
@@ -253,7 +267,7 @@ final class RandomWriter implements AutoCloseable {
           return;
         }
         // Never touched again: when it expires here and there differs by a moment.
-        String own = (databases == 1 ? "{t}" : "") + SHORT_LIVED + unique++;
+        String own = (databases == 1 ? tag : "") + SHORT_LIVED + unique++;
         ask("SET", own, word(), "PX", "" + random.nextInt(1, 300));
       }
     }
@@ -296,11 +310,11 @@ final class RandomWriter implements AutoCloseable {
       return;
     }
     switch (random.nextInt(12)) {
-      case 0 -> ask("SWAPDB", "1", "2");
+      case 0 -> ask("SWAPDB", "1", unannounced ? "2" : "1");
       case 1 -> ask("MOVE", any(), "" + random.nextInt(databases));
       case 2 -> ask("COPY", any(), any(), "DB", "" + random.nextInt(databases));
       case 3 -> {
-        if (random.nextInt(10) == 0) {
+        if (random.nextInt(10) == 0 && unannounced) {
           ask("FLUSHDB");
         }
       }

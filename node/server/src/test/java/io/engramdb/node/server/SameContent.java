@@ -7,6 +7,8 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Compares all that two servers hold: by Redis' digest, and what that leaves out. */
@@ -38,19 +40,49 @@ final class SameContent {
       TreeSet<String> keys = new TreeSet<>(keys(one));
       assertEquals(String.join(" ", keys), String.join(" ", new TreeSet<>(keys(other))), what);
       for (String key : keys) {
-        String which = what + ", key " + key + " of database " + i;
-        assertEquals(
-            one.call("DEBUG", "DIGEST-VALUE", key).strip(),
-            other.call("DEBUG", "DIGEST-VALUE", key).strip(),
-            which);
-        assertEquals(one.call("PEXPIRETIME", key), other.call("PEXPIRETIME", key), which);
-        if (details && one.call("TYPE", key).equals("stream")) {
-          assertEquals(stream(one, key), stream(other, key), which);
-        }
+        checkKey(one, other, key, what + ", database " + i, details);
       }
     }
     if (details) {
       assertEquals(libraries(one), libraries(other), what);
+    }
+  }
+
+  /** Compares the primaries of two clusters, whose slots may be divided differently. */
+  static void checkClusters(List<TextClient> ones, List<TextClient> others, String what)
+      throws IOException {
+    Map<String, TextClient> theirs = holders(ones);
+    Map<String, TextClient> ours = holders(others);
+    assertEquals(theirs.keySet(), ours.keySet(), what);
+    for (String key : theirs.keySet()) {
+      checkKey(theirs.get(key), ours.get(key), key, what, true);
+    }
+    for (TextClient other : others) {
+      assertEquals(libraries(ones.getFirst()), libraries(other), what);
+    }
+  }
+
+  private static Map<String, TextClient> holders(List<TextClient> primaries) throws IOException {
+    Map<String, TextClient> holders = new TreeMap<>();
+    for (TextClient primary : primaries) {
+      awaitExpiries(primary);
+      keys(primary).forEach(key -> holders.put(key, primary));
+    }
+    holders.remove("");
+    return holders;
+  }
+
+  private static void checkKey(
+      TextClient one, TextClient other, String key, String what, boolean details)
+      throws IOException {
+    String which = what + ", key " + key;
+    assertEquals(
+        one.call("DEBUG", "DIGEST-VALUE", key).strip(),
+        other.call("DEBUG", "DIGEST-VALUE", key).strip(),
+        which);
+    assertEquals(one.call("PEXPIRETIME", key), other.call("PEXPIRETIME", key), which);
+    if (details && one.call("TYPE", key).equals("stream")) {
+      assertEquals(stream(one, key), stream(other, key), which);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.engramdb.node.cli;
 
 import io.engramdb.node.admin.AdminException;
-import io.engramdb.node.importer.ImportFailedException;
 import io.engramdb.node.server.ProcessDefaults;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -159,7 +158,6 @@ public final class EngramMain implements Runnable {
   private static int failed(
       Exception failure, CommandLine commandLine, CommandLine.ParseResult result) throws Exception {
     if (failure instanceof CliException
-        || failure instanceof ImportFailedException
         || failure instanceof AdminException) {
       commandLine.getErr().println("engram: " + failure.getMessage());
       return ExitCode.FAILED;

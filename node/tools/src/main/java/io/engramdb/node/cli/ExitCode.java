@@ -22,7 +22,7 @@ final class ExitCode {
   /** {@code get}: the key did not exist. */
   static final int NO_KEY = 2;
 
-  /** {@code region verify}: no difference was found, but not everything was compared. */
+  /** {@code region verify}, {@code import --verify}: not everything was compared. */
   static final int UNVERIFIED = 2;
 
   /** {@code region conflicts}, {@code transactions}: a region or a shard has not answered. */

@@ -1,24 +1,29 @@
 package io.engramdb.node.cli;
 
+import io.engramdb.node.importer.Import;
 import io.engramdb.node.importer.ImportFailedException;
+import io.engramdb.node.importer.ImportOptions;
+import io.engramdb.node.importer.ImportOptions.Method;
+import io.engramdb.node.importer.ImportOptions.TargetKeys;
+import io.engramdb.node.importer.ImportOptions.Until;
 import io.engramdb.node.importer.ImportProgress;
-import io.engramdb.node.importer.ImportTarget;
-import io.engramdb.node.importer.LiveImport;
+import io.engramdb.node.importer.ImportResult;
+import io.engramdb.node.importer.Verification;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterFile;
 import io.engramdb.node.orchestration.local.ClusterMember;
 import io.engramdb.node.orchestration.local.LocalRegions;
-import io.engramdb.node.replication.DatabaseMap;
 import io.engramdb.node.replication.ServerAddress;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,15 +37,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = ImportCommand.NAME,
     description = {
-      "Fill a cluster from a Redis or Valkey that goes on serving: all of its keys, then every"
-          + " write, until you end it, with Ctrl-C, or it has cut over.",
+      "Fill a cluster from a Redis, Valkey or MemoryDB that goes on serving: the keys of all its"
+          + " shards, then every write, until you end it, with Ctrl-C, or it has cut over.",
       "The target must be empty, and is written to by nobody else meanwhile."
     },
     mixinStandardHelpOptions = true)
 final class ImportCommand implements Callable<Integer> {
   static final String NAME = "import";
-
-  private static final int MS_PER_SECOND = 1000;
 
   /** How long the work that is under way may take when the command is told to end. */
   private static final long END_SECONDS = 15;
@@ -103,8 +106,8 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--cut-over",
       description = {
-        "when nearly everything is there: pause the writers of the source (CLIENT PAUSE), take the"
-            + " rest, and end, so that clients can be led to the target"
+        "when nearly everything is there: pause the writers of the source (CLIENT PAUSE) or ask you"
+            + " to stop them, take the rest, and end, so that clients can be led to the target"
       })
   boolean cutOver;
 
@@ -117,7 +120,7 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--reconnect-seconds",
       paramLabel = "N",
-      description = "how long to try when the connection to the source is lost (default: 60)")
+      description = "how long to try when the source or the target is lost (default: 60)")
   int reconnectSeconds = 60;
 
   @Option(
@@ -128,44 +131,103 @@ final class ImportCommand implements Callable<Integer> {
   @Option(names = "--skip-modules", description = "leave out keys that only a module understands")
   boolean skipModules;
 
+  @Option(
+      names = "--resume",
+      description = "continue an earlier import; deletes the target's keys that the source lacks")
+  boolean resume;
+
+  @Option(
+      names = "--verify",
+      description = "only compare both sides; exits with 1 if they differ, and 2 if it can't tell")
+  boolean verify;
+
+  @Option(
+      names = "--method",
+      paramLabel = "auto|psync|scan",
+      description = "how to read the source (default: psync, or scan if the source refuses that)")
+  String method = "auto";
+
+  @Option(names = "--single-shard", description = "import only the named node of a cluster")
+  boolean singleShard;
+
+  @Option(
+      names = "--max-keys-per-second",
+      paramLabel = "N",
+      description = "limit for the reads of a scan or of --verify (default: none)")
+  int maxKeysPerSecond;
+
+  @Option(
+      names = "--quiet-seconds",
+      paramLabel = "N",
+      description = "how long writers that are not paused must be idle at the end (default: 5)")
+  int quietSeconds = 5;
+
   @Override
-  public Integer call() throws CliException, ImportFailedException {
+  public Integer call() throws CliException {
+    ImportOptions options = options();
+    ImportProgress progress = new ImportProgress(output::progress);
+    return verify
+        ? verify(options, progress)
+        : run(new Import(options, progress, new StopWritersPrompt(output, quietSeconds)));
+  }
+
+  private ImportOptions options() throws CliException {
     ServerAddress.WithDatabase from = source();
-    LiveImport.Until until = until();
-    try (ImportTarget target = ImportTarget.open(seeds())) {
-      if (!intoExisting) {
-        requireEmpty(target);
-      }
-      LiveImport.Order order =
-          new LiveImport.Order(
-              from.address(),
-              new DatabaseMap(from.database(), target.isCluster()),
-              until,
-              skipModules,
-              pauseSeconds * MS_PER_SECOND,
-              reconnectSeconds * MS_PER_SECOND);
-      try (LiveImport work =
-          new LiveImport(
-              order, target, InstantSource.system(), new ImportProgress(output::progress))) {
-        return run(work);
-      }
+    Until until = until();
+    if (resume && (intoExisting || singleShard || verify)) {
+      throw wrong("--resume excludes --into-existing, --single-shard and --verify");
+    }
+    if (!method.matches("auto|psync|scan")) {
+      throw wrong("--method is auto, psync or scan");
+    }
+    if (quietSeconds < 1 || maxKeysPerSecond < 0) {
+      throw wrong("--quiet-seconds and --max-keys-per-second are positive numbers");
+    }
+    TargetKeys existing = intoExisting ? TargetKeys.KEEP : TargetKeys.REFUSE;
+    return new ImportOptions(
+        from.address(),
+        from.database(),
+        singleShard,
+        seeds(),
+        resume ? TargetKeys.RESUME : existing,
+        Method.valueOf(method.toUpperCase(Locale.ROOT)),
+        until,
+        skipModules,
+        Duration.ofSeconds(pauseSeconds),
+        Duration.ofSeconds(quietSeconds),
+        Duration.ofSeconds(reconnectSeconds),
+        maxKeysPerSecond);
+  }
+
+  private int verify(ImportOptions options, ImportProgress progress) {
+    try {
+      Verification result = Verification.run(options, progress);
+      output.result(result, ImportText.of(result));
+      return result.differences() == 0 ? ExitCode.OK : ExitCode.FAILED;
+    } catch (ImportFailedException e) {
+      printError(e.getMessage());
+      return ExitCode.UNVERIFIED;
     }
   }
 
-  private int run(LiveImport work) {
+  private void printError(@Nullable String message) {
+    PrintWriter err = spec.commandLine().getErr();
+    err.println("engram: " + message);
+    err.flush();
+  }
+
+  private int run(Import work) {
     CountDownLatch done = new CountDownLatch(1);
     int[] code = {ExitCode.FAILED};
     Thread atEnd = new Thread(() -> told(work, done, code), "import-is-told-to-end");
     Runtime.getRuntime().addShutdownHook(atEnd);
     try {
-      LiveImport.Result result = work.run();
-      output.result(result, text(result));
+      ImportResult result = work.run();
+      output.result(result, ImportText.of(result));
       code[0] = ExitCode.OK;
       return ExitCode.OK;
     } catch (ImportFailedException e) {
-      PrintWriter err = spec.commandLine().getErr();
-      err.println("engram: " + e.getMessage());
-      err.flush();
+      printError(e.getMessage());
       return ExitCode.FAILED;
     } finally {
       done.countDown();
@@ -178,14 +240,12 @@ final class ImportCommand implements Callable<Integer> {
   }
 
   /** Ctrl-C or SIGTERM: what was received is brought to its end, and said. */
-  private void told(LiveImport work, CountDownLatch done, int[] code) {
+  private void told(Import work, CountDownLatch done, int[] code) {
     work.stop();
     try {
       if (!done.await(END_SECONDS, TimeUnit.SECONDS)) {
         work.unpause();
-        PrintWriter err = spec.commandLine().getErr();
-        err.println("engram: ended in the middle; the target is incomplete");
-        err.flush();
+        printError("ended in the middle; the target is incomplete");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -193,53 +253,20 @@ final class ImportCommand implements Callable<Integer> {
     Runtime.getRuntime().halt(code[0]);
   }
 
-  private static String text(LiveImport.Result result) {
-    StringBuilder text = new StringBuilder(result.state());
-    text.append(": ").append(result.keys()).append(" keys");
-    add(text, result.expired(), "that had expired left out");
-    add(text, result.functions(), "function libraries");
-    add(text, result.definitions(), "index definitions");
-    add(text, result.warnings().size(), "warnings");
-    add(text, result.modules(), "keys of modules left out");
-    add(text, result.moduleCommands(), "commands of modules left out");
-    add(text, result.pendingLeftOut(), "pending entries of deleted stream entries left out");
-    add(text, result.commands(), "later commands");
-    add(text, result.missedTimes(), "times to live changed of keys that had expired here already");
-    text.append("; the target has everything up to offset ").append(result.offset());
-    return text.append(" of ").append(result.replicationId()).toString();
-  }
-
-  private static void add(StringBuilder text, long count, String what) {
-    if (count > 0) {
-      text.append(", ").append(count).append(' ').append(what);
-    }
-  }
-
-  private void requireEmpty(ImportTarget target) throws CliException {
-    try {
-      if (!target.isEmpty()) {
-        throw new CliException(
-            "the target has keys already; --into-existing adds to them, nothing was done");
-      }
-    } catch (IOException e) {
-      throw new CliException("the target can't be asked: " + e.getMessage(), e);
-    }
-  }
-
-  private LiveImport.Until until() {
-    if ((once ? 1 : 0) + (untilCaughtUp ? 1 : 0) + (cutOver ? 1 : 0) > 1) {
-      throw wrong("--once, --until-caught-up and --cut-over exclude each other");
+  private Until until() {
+    if (Stream.of(once, untilCaughtUp, cutOver, verify).filter(given -> given).count() > 1) {
+      throw wrong("--once, --until-caught-up, --cut-over and --verify exclude each other");
     }
     if (pauseSeconds < 1 || reconnectSeconds < 0) {
       throw wrong("--pause-seconds and --reconnect-seconds are positive numbers");
     }
     if (once) {
-      return LiveImport.Until.SNAPSHOT;
+      return Until.SNAPSHOT;
     }
     if (untilCaughtUp) {
-      return LiveImport.Until.CAUGHT_UP;
+      return Until.CAUGHT_UP;
     }
-    return cutOver ? LiveImport.Until.CUT_OVER : LiveImport.Until.TOLD;
+    return cutOver ? Until.CUT_OVER : Until.TOLD;
   }
 
   private ServerAddress.WithDatabase source() {

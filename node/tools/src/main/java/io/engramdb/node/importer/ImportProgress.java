@@ -1,6 +1,7 @@
 package io.engramdb.node.importer;
 
 import io.engramdb.node.replication.KeyWriter;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ public final class ImportProgress {
 
   private final Consumer<String> lines;
   private final long beginNs = System.nanoTime();
+  private final Interval scanLineTime = new Interval(Duration.ofSeconds(1));
   private volatile long totalBytes = -1;
   private volatile long totalKeys;
   private long toldOffset = -1;
@@ -20,6 +22,50 @@ public final class ImportProgress {
 
   public ImportProgress(Consumer<String> lines) {
     this.lines = lines;
+  }
+
+  /** For a step that begins now, and whose lines have a prefix. */
+  ImportProgress restarted(String prefix) {
+    return new ImportProgress(line -> say(prefix + line));
+  }
+
+  /** Reports a pass over all keys, at most once a second. */
+  void scanning(String verb, long keys, long total) {
+    if (scanLineTime.isDue()) {
+      double rate = keys / seconds();
+      String left =
+          keys == 0 || keys >= total
+              ? ""
+              : String.format(Locale.ROOT, ", %.0f s left", (double) (total - keys) / rate);
+      say(
+          String.format(
+              Locale.ROOT, "%s %d of %s, %.0f keys/s%s", verb, keys, keys(total), rate, left));
+    }
+  }
+
+  void scanEnds(long keys, boolean follows) {
+    say(
+        String.format(
+            Locale.ROOT,
+            "the scan is complete: %s in %.1f s, %.0f keys/s%s",
+            keys(keys),
+            seconds(),
+            keys / seconds(),
+            follows ? "; following the source" : ""));
+  }
+
+  /** After a scan; says nothing if nothing has changed. */
+  void changes(long copied, long waiting) {
+    if (isNews(copied, waiting)) {
+      say(copied + " changes copied, lag " + keys(waiting));
+    }
+  }
+
+  private boolean isNews(long position, long lag) {
+    boolean news = position != toldOffset || lag != toldLag;
+    toldOffset = position;
+    toldLag = lag;
+    return news;
   }
 
   void say(String line) {
@@ -76,9 +122,7 @@ public final class ImportProgress {
   /** Behind the snapshot; says nothing if nothing has changed. */
   void following(long applied, long received) {
     long lag = received - applied;
-    if (applied != toldOffset || lag != toldLag) {
-      toldOffset = applied;
-      toldLag = lag;
+    if (isNews(applied, lag)) {
       say("offset " + applied + ", lag " + lag + " bytes");
     }
   }

@@ -7,27 +7,20 @@ import io.engramdb.node.commands.InsertionScript;
 import io.engramdb.node.feature.Features;
 import io.engramdb.node.replication.CommandTarget;
 import io.engramdb.node.replication.ImportException;
-import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.replication.SourceEntry;
 import io.engramdb.node.replication.SourceLink;
 import io.engramdb.node.replication.StreamPlayer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster that is filled: finds its primaries, and brings each command to the shard that has
- * its keys. One thread sends.
+ * The cluster that is filled: brings each command to the shard that has its keys. One thread sends.
  */
-public final class ImportTarget implements CommandTarget, AutoCloseable {
-  private static final int TIMEOUT_MS = 10_000;
+final class ImportTarget implements CommandTarget {
   private static final int SLOTS = 16_384;
 
   /** Commands that concern every shard, if they run in database 0. */
@@ -50,103 +43,24 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     this.bySlot = bySlot;
   }
 
-  /**
-   * Connects to the primaries.
-   *
-   * @param seeds members of the target, of which one must answer
-   */
-  public static ImportTarget open(List<ServerAddress> seeds) throws ImportFailedException {
-    String reason = "";
-    for (ServerAddress seed : seeds) {
-      try (RespClient client = RespClient.connect(seed, TIMEOUT_MS)) {
-        Map<String, String> facts = RespClient.infoFields(client.call("INFO", "replication"));
-        facts.putAll(RespClient.infoFields(client.call("INFO", "cluster")));
-        if ("1".equals(facts.get("cluster_enabled"))) {
-          return ofSlots(seed, client.ask("CLUSTER", "SLOTS"));
+  /** Connects to the primaries. */
+  static ImportTarget open(Topology topology, String clientName) throws IOException {
+    List<TargetShard> shards = new ArrayList<>();
+    for (ServerAddress primary : topology.primaries()) {
+      try {
+        shards.add(new TargetShard(primary, clientName));
+        if (topology.isCluster()) {
+          shards.getLast().enableDatabases();
         }
-        ServerAddress primary = primary(seed, facts);
-        if (primary != null) {
-          return ofOne(primary);
-        }
-        reason = seed + " knows no primary";
       } catch (IOException e) {
-        reason = seed + ": " + e.getMessage();
+        shards.forEach(TargetShard::close);
+        throw new CopyInterruptedException(
+            "the target " + primary + " can't be reached: " + e.getMessage(), e);
       }
     }
-    throw new ImportFailedException("the target can't be reached: " + reason);
-  }
-
-  private static @Nullable ServerAddress primary(ServerAddress asked, Map<String, String> facts) {
-    if ("master".equals(facts.get("role"))) {
-      return asked;
-    }
-    String host = facts.get("master_host");
-    String port = facts.getOrDefault("master_port", "");
-    boolean known = host != null && !host.isEmpty() && port.matches("[1-9][0-9]{0,4}");
-    return known ? asked.at(host, Integer.parseInt(port)) : null;
-  }
-
-  private static ImportTarget ofOne(ServerAddress primary) throws IOException {
-    TargetShard shard = new TargetShard(primary);
-    TargetShard[] all = new TargetShard[SLOTS];
-    Arrays.fill(all, shard);
-    return new ImportTarget(false, List.of(shard), all);
-  }
-
-  private static ImportTarget ofSlots(ServerAddress asked, @Nullable Object reply)
-      throws IOException {
     TargetShard[] bySlot = new TargetShard[SLOTS];
-    Map<String, TargetShard> known = new HashMap<>();
-    try {
-      for (Object range : (List<?>) reply) {
-        List<?> parts = (List<?>) range;
-        List<?> node = (List<?>) parts.get(2);
-        ServerAddress primary =
-            asked.at(hostOf(node.getFirst(), asked), ((Long) node.get(1)).intValue());
-        TargetShard shard = known.get(primary.toString());
-        if (shard == null) {
-          shard = new TargetShard(primary);
-          known.put(primary.toString(), shard);
-          shard.enableDatabases();
-        }
-        int first = ((Long) parts.get(0)).intValue();
-        Arrays.fill(bySlot, first, ((Long) parts.get(1)).intValue() + 1, shard);
-      }
-      if (Arrays.stream(bySlot).anyMatch(each -> each == null)) {
-        throw new IOException("slots of the cluster have no primary");
-      }
-      return new ImportTarget(true, List.copyOf(known.values()), bySlot);
-    } catch (IOException e) {
-      known.values().forEach(TargetShard::close);
-      throw e;
-    } catch (ClassCastException | IndexOutOfBoundsException | NullPointerException e) {
-      known.values().forEach(TargetShard::close);
-      throw new IOException("its answer to CLUSTER SLOTS is no list of slots", e);
-    }
-  }
-
-  private static String hostOf(@Nullable Object host, ServerAddress asked) {
-    String text = host instanceof byte[] bytes ? new String(bytes, StandardCharsets.UTF_8) : "";
-    return text.isEmpty() || text.equals("?") ? asked.host() : text;
-  }
-
-  /** Whether it has slots. */
-  public boolean isCluster() {
-    return cluster;
-  }
-
-  int shardCount() {
-    return shards.size();
-  }
-
-  /** Whether no shard has a key. */
-  public boolean isEmpty() throws IOException {
-    for (TargetShard shard : shards) {
-      if (shard.ask("INFO", "keyspace").contains("keys=")) {
-        return false;
-      }
-    }
-    return true;
+    Arrays.setAll(bySlot, slot -> shards.get(topology.shardOfSlot(slot)));
+    return new ImportTarget(topology.isCluster(), shards, bySlot);
   }
 
   /** From here on commands go ahead of their replies. */
@@ -172,6 +86,10 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     } else {
       shardOf(database, key).send(database, offset, words);
     }
+  }
+
+  void delete(int database, byte[] key) throws IOException {
+    sendOfKey(key, false, database, 0, SourceLink.ascii("UNLINK"), key);
   }
 
   @Override
@@ -329,8 +247,17 @@ public final class ImportTarget implements CommandTarget, AutoCloseable {
     return shards.stream().mapToLong(TargetShard::leftOut).sum();
   }
 
-  @Override
-  public void close() {
-    shards.forEach(TargetShard::close);
+  boolean wasInterrupted() {
+    return shards.stream().anyMatch(TargetShard::wasInterrupted);
+  }
+
+  void drainAndClose() {
+    for (TargetShard shard : shards) {
+      try (shard) {
+        shard.drain();
+      } catch (IOException e) {
+        // A successful attempt has drained before, and a failed one has its reason already.
+      }
+    }
   }
 }

@@ -1,10 +1,10 @@
 package io.engramdb.node.importer;
 
 import io.engramdb.node.feature.Features;
+import io.engramdb.node.importer.ImportOptions.Until;
 import io.engramdb.node.replication.DatabaseMap;
 import io.engramdb.node.replication.ImportException;
 import io.engramdb.node.replication.KeyWriter;
-import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.RespInput;
 import io.engramdb.node.replication.ServerAddress;
 import io.engramdb.node.replication.SourceDialect;
@@ -17,7 +17,6 @@ import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
@@ -27,37 +26,21 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills a cluster from a server that goes on serving: as its replica it takes a snapshot of all
- * keys, then every command, until it is told to end, has caught up, or has cut over. What it holds
- * is bounded; if the target is slow, the source's connection waits.
+ * Copies one shard of the source while it goes on serving: as its replica it takes a snapshot of
+ * all keys, then every command, until it is told to end or has caught up. What it holds is bounded;
+ * if the target is slow, the source's connection waits.
  *
  * <p>One thread does the work; another one acknowledges and tells the progress.
  */
-public final class LiveImport implements AutoCloseable {
-  /** What ends an import. */
-  public enum Until {
-    /** All keys of the snapshot. */
-    SNAPSHOT,
-    /** Everything that the source had when it was asked. */
-    CAUGHT_UP,
-    /** Writes of the source were paused, and everything before that is here. */
-    CUT_OVER,
-    /** It is told to end. */
-    TOLD
+final class LiveImport implements AutoCloseable {
+  /** Finds the shard's primary again. */
+  @FunctionalInterface
+  interface Locator {
+    ServerAddress primary() throws IOException;
   }
 
-  /** What is wanted. */
-  public record Order(
-      ServerAddress source,
-      DatabaseMap databases,
-      Until until,
-      boolean skipModules,
-      int pauseMs,
-      int reconnectMs) {}
-
-  /** What has become of it. */
-  public record Result(
-      String state,
+  /** The shard's part of an {@link ImportResult}. */
+  record Counts(
       long keys,
       long expired,
       long functions,
@@ -68,8 +51,7 @@ public final class LiveImport implements AutoCloseable {
       long missedTimes,
       String replicationId,
       long offset,
-      long definitions,
-      List<String> warnings) {}
+      long definitions) {}
 
   /** What {@link #phase} may be. */
   private enum Phase {
@@ -79,11 +61,9 @@ public final class LiveImport implements AutoCloseable {
     LOST
   }
 
-  private static final int MAX_WARNINGS = 10_000;
   private static final int POLL_MS = 100;
   private static final long RETRY_MS = 500;
   private static final long TICK_MS = 1000;
-  private static final int UNPAUSE_TIMEOUT_MS = 3000;
 
   /** Bytes behind the source at which writes are paused for a cut over. */
   private static final long CUT_OVER_LAG_BYTES = 1 << 20;
@@ -91,11 +71,13 @@ public final class LiveImport implements AutoCloseable {
   /** The same in positions of the log, for a source that counts those. */
   private static final long CUT_OVER_LAG_RECORDS = 1000;
 
-  private final Order order;
+  private final ImportJob job;
+  private final Until until;
+  private final Locator locator;
+  private final DatabaseMap databases;
+  private final StreamPlayer.Translation inspection;
   private final ImportTarget target;
-  private final InstantSource clock;
   private final ImportProgress progress;
-  private final List<String> warnings = new ArrayList<>();
   private final AtomicBoolean stop = new AtomicBoolean();
   private final CountDownLatch tickerEnds = new CountDownLatch(1);
 
@@ -103,16 +85,15 @@ public final class LiveImport implements AutoCloseable {
   private volatile Phase phase = Phase.CONNECTING;
   private volatile @Nullable RdbReader reading;
   private volatile String replicationId = "";
-  private final SourceQuestions questions;
+  private volatile ServerAddress address;
+  private final SourceQuestions questions = new SourceQuestions();
   private @Nullable KeyWriter writer;
   private @Nullable StreamPlayer player;
   private @Nullable ModuleFilter moduleFilter;
 
-  /** Writes of the source may be paused by us. */
-  private final AtomicBoolean pauses = new AtomicBoolean();
-
-  /** When writes of the source were paused, or before; 0: they were not. */
-  private long pausedNs;
+  private volatile boolean hasSnapshot;
+  private volatile boolean near;
+  private volatile boolean catchesUp;
 
   /** Position of the source that ends it; -1: not known yet. */
   private long end = -1;
@@ -124,146 +105,165 @@ public final class LiveImport implements AutoCloseable {
 
   private long askedNs = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(POLL_MS);
 
-  public LiveImport(
-      Order order, ImportTarget target, InstantSource clock, ImportProgress progress) {
-    this.order = order;
+  /**
+   * @param inspection sees each command before the features translate it
+   */
+  LiveImport(
+      ImportJob job,
+      ServerAddress address,
+      Locator locator,
+      DatabaseMap databases,
+      StreamPlayer.Translation inspection,
+      ImportTarget target,
+      ImportProgress progress) {
+    this.job = job;
+    this.address = address;
+    this.locator = locator;
+    this.databases = databases;
+    this.inspection = inspection;
     this.target = target;
-    this.clock = clock;
     this.progress = progress;
-    questions = new SourceQuestions(order.source);
+    until = job.options().until();
+  }
+
+  ServerAddress source() {
+    return address;
+  }
+
+  boolean hasSnapshot() {
+    return hasSnapshot;
+  }
+
+  /** Whether the lag is small enough for a cut-over. */
+  boolean isNear() {
+    return near;
+  }
+
+  /** Tells it to end as soon as the target has everything that the source has now. */
+  void catchUp() {
+    catchesUp = true;
   }
 
   /** Tells it to end as soon as what was received is in the target. */
-  public void stop() {
+  void stop() {
     stop.set(true);
   }
 
-  /** Does all of it. */
-  public Result run() throws ImportFailedException {
+  /** Tells it to end, also if it waits for the source. */
+  void abort() {
+    stop();
+    closeLink();
+  }
+
+  /** Requests the snapshot. */
+  void connect() throws IOException {
+    try {
+      SourceLink source = SourceLink.open(address);
+      link = source;
+      questions.connect(address);
+      source.beginFullSync();
+      replicationId = source.replicationId();
+    } catch (SourceLink.RefusedException e) {
+      boolean withheld = String.valueOf(e.getMessage()).startsWith("the source refuses");
+      throw withheld ? new PsyncImport.UnavailableException(e) : e;
+    } catch (IOException e) {
+      throw interrupted(e);
+    }
+    if (until == Until.CAUGHT_UP || until == Until.CUT_OVER) {
+      // Whether it can be asked at all is better known before the work.
+      positionOfSource();
+    }
+  }
+
+  /** Does the rest, after {@link #connect}. */
+  void run() throws IOException {
     Thread ticker = Thread.ofPlatform().daemon().name("import-progress").start(this::tick);
-    boolean done = false;
     try {
       takeSnapshot();
-      if (order.until != Until.SNAPSHOT && !follow() && order.until != Until.TOLD) {
-        throw new ImportException("it was told to end before it had what it was to wait for");
+      if (until != Until.SNAPSHOT && !follow() && until != Until.TOLD) {
+        return;
       }
       Objects.requireNonNull(writer).settle();
       target.drain();
-      confirm();
-      done = true;
-      return result();
-    } catch (SourceLink.RefusedException | ImportException e) {
-      throw failed(String.valueOf(e.getMessage()), e);
+      if (until == Until.CUT_OVER) {
+        // Looks once more whether it is still the source.
+        positionOfSource();
+      }
+    } catch (ImportException | CopyInterruptedException | RespInput.MalformedException e) {
+      throw e;
     } catch (RdbException e) {
-      throw failed(
+      throw new ImportException(
           e.fault() == RdbFault.MODULE
               ? "the source has data of an unsupported module: "
                   + e.getMessage()
                   + ModulePolicy.SKIP_HINT
-              : "the snapshot of the source can't be read: " + e.getMessage(),
-          e);
+              : "the snapshot of the source can't be read: " + e.getMessage());
     } catch (IOException e) {
-      throw failed("the source " + order.source + ": " + e.getMessage(), e);
+      throw interrupted(e);
     } finally {
       tickerEnds.countDown();
       LockSupport.unpark(ticker);
-      if (!done) {
-        unpause();
-      }
     }
   }
 
-  private ImportFailedException failed(String reason, Exception cause) {
-    unpause();
-    try {
-      // What came before may still be on its way.
-      target.drain();
-    } catch (IOException e) {
-      cause.addSuppressed(e);
-    }
-    if (writer == null) {
-      return new ImportFailedException(reason + "; nothing was imported", cause);
-    }
-    String how =
-        player == null
-            ? "the target is incomplete"
-            : "the target has what the source had at offset "
-                + target.appliedOffset()
-                + " of "
-                + replicationId
-                + ", and is incomplete";
-    return new ImportFailedException(reason + "; " + how, cause);
+  private IOException interrupted(IOException cause) {
+    return new CopyInterruptedException(
+        "the source " + address + ": " + cause.getMessage(), cause);
   }
 
-  private Result result() {
+  /** After a successful {@link #run}. */
+  Counts counts() {
     KeyWriter keys = Objects.requireNonNull(writer);
-    StreamPlayer played = player;
-    String state =
-        switch (order.until) {
-          case SNAPSHOT -> "snapshot";
-          case CAUGHT_UP -> "caught up";
-          case CUT_OVER -> "cut over";
-          case TOLD -> "stopped";
-        };
-    return new Result(
-        state,
+    return new Counts(
         keys.keys(),
         keys.expired(),
         keys.functions(),
         keys.modules(),
         Objects.requireNonNull(moduleFilter).skippedCommands(),
         target.leftOut(),
-        played == null ? 0 : played.commands(),
+        Objects.requireNonNull(player).commands(),
         target.missedTimes(),
         replicationId,
         target.appliedOffset(),
-        keys.definitions(),
-        List.copyOf(warnings));
+        keys.definitions());
   }
 
   // --- everything at one moment
 
   private void takeSnapshot() throws IOException {
-    SourceLink source = SourceLink.open(order.source);
-    link = source;
-    questions.connect();
-    source.beginFullSync();
-    replicationId = source.replicationId();
-    long offset = source.offset();
-    if (order.until == Until.CAUGHT_UP || order.until == Until.CUT_OVER) {
-      // Whether it can be asked at all is better known before the work.
-      positionOfSource();
-    }
+    SourceLink source = Objects.requireNonNull(link);
+    boolean skipModules = job.options().skipModules();
     phase = Phase.SNAPSHOT;
     target.begin();
-    boolean follows = order.until != Until.SNAPSHOT;
-    KeyWriter keys = new KeyWriter(target, order.databases, clock, follows, offset, stop);
+    job.copyHasBegun();
+    boolean follows = until != Until.SNAPSHOT;
+    KeyWriter keys =
+        new KeyWriter(target, databases, InstantSource.system(), follows, source.offset(), stop);
     writer = keys;
-    progress.snapshot(source.snapshotBytes(), questions.keys(order.databases));
+    progress.snapshot(source.snapshotBytes(), questions.keys(databases));
     RdbReader reader =
         RdbReader.of(
             source.snapshot(),
             RdbLimits.DEFAULT,
-            order.skipModules ? ModulePolicy.SKIP : ModulePolicy.FAIL);
+            skipModules ? ModulePolicy.SKIP : ModulePolicy.FAIL);
     reading = reader;
-    keys.importDefinitions(reader, this::warn);
+    keys.importDefinitions(reader, job::warn);
     reader.acceptModules(Features.installed().valueTypes()::contains).read(keys);
     target.drain();
     source.endFullSync(reader.unconsumed());
-    moduleFilter = new ModuleFilter(target, questions, order.skipModules, keys.modules());
+    moduleFilter = new ModuleFilter(target, questions, skipModules, keys.modules());
+    SourceDialect dialect = new SourceDialect(this::source, job::warn);
     player =
-        new StreamPlayer(moduleFilter, order.databases, source.offset(), keys.streamDatabase())
-            .translating(new SourceDialect(() -> order.source, this::warn));
+        new StreamPlayer(moduleFilter, databases, source.offset(), keys.streamDatabase())
+            .translating(
+                (database, words) -> {
+                  List<byte[][]> replaced = inspection.apply(database, words);
+                  return replaced.isEmpty() ? dialect.apply(database, words) : replaced;
+                });
     phase = Phase.FOLLOWING;
     acknowledge();
+    hasSnapshot = true;
     progress.snapshotEnds(keys);
-  }
-
-  private void warn(String message) {
-    progress.say("warning: " + message);
-    if (warnings.size() < MAX_WARNINGS) {
-      warnings.add(message);
-    }
   }
 
   // --- every command since
@@ -297,7 +297,7 @@ public final class LiveImport implements AutoCloseable {
             > TimeUnit.MILLISECONDS.toNanos(SourceLink.SILENCE_MS)) {
           throw new IOException("nothing was heard for " + SourceLink.SILENCE_MS / 1000 + " s");
         }
-      } catch (ImportException | SourceLink.RefusedException | RespInput.MalformedException e) {
+      } catch (ImportException | CopyInterruptedException | RespInput.MalformedException e) {
         throw e;
       } catch (IOException e) {
         reconnect(playing, e);
@@ -310,18 +310,22 @@ public final class LiveImport implements AutoCloseable {
   /** Goes on behind the last whole command, if the source still has what follows it. */
   private void reconnect(StreamPlayer playing, IOException why) throws IOException {
     phase = Phase.LOST;
+    near = false;
     closeLink();
+    if (stop.get()) {
+      return;
+    }
     progress.say("the connection to the source was lost (" + why.getMessage() + ")");
-    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(order.reconnectMs);
+    long deadlineNs = System.nanoTime() + job.options().reconnect().toNanos();
     IOException last = why;
     while (!stop.get() && System.nanoTime() < deadlineNs) {
       try {
-        link = SourceLink.resumed(order.source, replicationId, playing.position());
+        address = locator.primary();
+        link = SourceLink.resumed(address, replicationId, playing.position());
         playing.resume();
         replicationId = Objects.requireNonNull(link).replicationId();
-        questions.connect();
-        // It may be another server now, or one that has begun anew: nobody waits there for us.
-        pausedNs = 0;
+        questions.connect(address);
+        // It may be another server now.
         end = -1;
         phase = Phase.FOLLOWING;
         progress.say("connected again, going on at offset " + playing.position());
@@ -336,9 +340,9 @@ public final class LiveImport implements AutoCloseable {
     if (!stop.get()) {
       throw new ImportException(
           "the source "
-              + order.source
+              + address
               + " can't be reached for "
-              + TimeUnit.MILLISECONDS.toSeconds(order.reconnectMs)
+              + job.options().reconnect().toSeconds()
               + " s: "
               + last.getMessage());
     }
@@ -348,19 +352,17 @@ public final class LiveImport implements AutoCloseable {
 
   /** Whether there is nothing more to wait for. Asks the source while that is not known. */
   private boolean isAtEnd() throws IOException {
-    if (order.until == Until.TOLD) {
+    if (until == Until.TOLD) {
       return false;
     }
     if (end < 0 && phase == Phase.FOLLOWING && isTimeToAsk()) {
-      if (order.until == Until.CUT_OVER && pausedNs == 0 && isNear(positionOfSource())) {
-        pause();
-      }
-      if (order.until == Until.CAUGHT_UP || pausedNs != 0) {
-        end = questions.settledPosition(replicationId, order.until == Until.CUT_OVER);
+      if (catchesUp) {
+        end = questions.settledPosition(replicationId, until == Until.CUT_OVER);
+      } else {
+        near = isNear(positionOfSource());
       }
     }
     if (end >= 0) {
-      checkPause();
       if (has(end)) {
         return true;
       }
@@ -382,14 +384,6 @@ public final class LiveImport implements AutoCloseable {
         : target.appliedOffset() >= position;
   }
 
-  /** Looks once more whether it is still the source, and its writers wait. */
-  private void confirm() throws IOException {
-    if (order.until == Until.CUT_OVER) {
-      positionOfSource();
-      checkPause();
-    }
-  }
-
   private boolean isTimeToAsk() {
     if (System.nanoTime() - askedNs < TimeUnit.MILLISECONDS.toNanos(POLL_MS)) {
       return false;
@@ -398,44 +392,8 @@ public final class LiveImport implements AutoCloseable {
     return true;
   }
 
-  /** The source answers its writers again after a while, whatever becomes of us. */
-  private void pause() throws IOException {
-    // Of the time that the source counts nothing may be missed.
-    pausedNs = System.nanoTime();
-    pauses.set(true);
-    try {
-      questions.ask("CLIENT", "PAUSE", Integer.toString(order.pauseMs), "WRITE");
-    } catch (RespClient.ErrorReply e) {
-      pauses.set(false);
-      throw new ImportException("the source can't pause its writers: " + e.getMessage());
-    }
-    progress.say(
-        "writes of the source are paused for "
-            + TimeUnit.MILLISECONDS.toSeconds(order.pauseMs)
-            + " s");
-  }
-
-  /** Half of the pause belongs to whoever redirects the clients. */
-  private void checkPause() throws IOException {
-    long limitNs = TimeUnit.MILLISECONDS.toNanos(order.pauseMs / 2);
-    if (pausedNs != 0 && System.nanoTime() - pausedNs > limitNs) {
-      throw new ImportException("the target did not catch up in half of the pause; it is over");
-    }
-  }
-
-  /** Lets writers of the source go on, if that can be done. On a connection of its own. */
-  public void unpause() {
-    if (pauses.getAndSet(false)) {
-      try (RespClient client = RespClient.connect(order.source, UNPAUSE_TIMEOUT_MS)) {
-        client.call("CLIENT", "UNPAUSE");
-      } catch (IOException e) {
-        progress.say("the source can't be told to go on: its pause ends by itself");
-      }
-    }
-  }
-
   private long positionOfSource() throws IOException {
-    return questions.position(replicationId, order.until == Until.CUT_OVER);
+    return questions.position(replicationId, until == Until.CUT_OVER);
   }
 
   // --- beside the work
@@ -490,6 +448,5 @@ public final class LiveImport implements AutoCloseable {
   public void close() {
     closeLink();
     questions.close();
-    target.close();
   }
 }

@@ -18,18 +18,13 @@ final class SourceQuestions implements AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
   private static final int FLAGS_COLUMN = 2;
 
-  private final ServerAddress source;
   private volatile @Nullable RespClient client;
 
   /** Of a source of this make: the shard whose log it is; null before it was asked. */
   private volatile @Nullable String shard;
 
-  SourceQuestions(ServerAddress source) {
-    this.source = source;
-  }
-
   /** Connects anew; if that fails, nothing can be asked, and there is no end by itself. */
-  void connect() {
+  void connect(ServerAddress source) {
     close();
     try {
       client = RespClient.connect(source, TIMEOUT_MS);

@@ -55,6 +55,7 @@ final class TargetShard implements AutoCloseable {
   private volatile @Nullable ImportException failure;
   private final Set<String> ignoredErrors = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
+  private volatile boolean interrupted;
   private int database;
 
   /** Why a target in cluster mode has only database 0; null if it has the others too. */
@@ -83,10 +84,11 @@ final class TargetShard implements AutoCloseable {
     }
   }
 
-  TargetShard(ServerAddress address) throws IOException {
+  TargetShard(ServerAddress address, String clientName) throws IOException {
     this.address = address;
     this.client = RespClient.connect(address, SILENCE_MS);
     try {
+      offer("CLIENT", "SETNAME", clientName);
       // A cut-over relies on the replies, also if async-users lists the importing user.
       offer("CLIENT", "DURABILITY", "SYNC");
       // The errors that an import ignores are RediSearch's, whatever identity the target has.
@@ -103,11 +105,6 @@ final class TargetShard implements AutoCloseable {
     } catch (RespClient.ErrorReply refused) {
       // The target has no such setting, or does not let this user choose.
     }
-  }
-
-  /** Answers one question; before {@link #begin}. */
-  String ask(String... words) throws IOException {
-    return String.valueOf(client.call(words));
   }
 
   /**
@@ -276,7 +273,13 @@ final class TargetShard implements AutoCloseable {
     }
   }
 
+  /** Whether the failure is one that a failover or a slot move causes. */
+  boolean wasInterrupted() {
+    return interrupted;
+  }
+
   private ImportException lost(Exception e) {
+    interrupted = true;
     String reason =
         e instanceof SocketTimeoutException
             ? "no answer for " + TimeUnit.MILLISECONDS.toSeconds(SILENCE_MS) + " s"
@@ -355,13 +358,15 @@ final class TargetShard implements AutoCloseable {
   }
 
   private ImportException refused(Pending command, RespClient.ErrorReply error) {
+    interrupted = Connection.isTemporary(error);
     return new ImportException(
         "the target "
             + address
             + " refuses "
             + StreamPlayer.Command.show(command.words)
             + ": "
-            + error.getMessage());
+            + error.getMessage()
+            + (error.code().equals("OOM") ? " It needs more memory or shards" : ""));
   }
 
   @Override

@@ -1,6 +1,6 @@
 /**
  * Copies a running Redis-compatible server into a cluster. Start with {@link
- * io.engramdb.node.importer.LiveImport}.
+ * io.engramdb.node.importer.Import}.
  */
 @NullMarked
 package io.engramdb.node.importer;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.function.Executable;
 
 /** {@code engram import} in a process of its own. */
 final class ImportProcess implements AutoCloseable {
@@ -41,6 +42,10 @@ final class ImportProcess implements AutoCloseable {
     return new ImportProcess(builder.start(), out, err);
   }
 
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
   String out() throws IOException {
     return Files.readString(out);
   }
@@ -51,13 +56,31 @@ final class ImportProcess implements AutoCloseable {
 
   /** Waits until it has said that. */
   void awaitLine(String part) throws Exception {
+    awaitLine(part, 0);
+  }
+
+  /** The same for its output from an offset on. */
+  void awaitLine(String part, int from) throws Exception {
     long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-    while (!said().contains(part)) {
+    while (said().indexOf(part, from) < 0) {
       assertTrue(process.isAlive(), "it ended without '" + part + "': " + said());
       assertTrue(System.nanoTime() < endNs, "it does not say '" + part + "': " + said());
       // Bounded by the limit above.
       process.waitFor(20, TimeUnit.MILLISECONDS);
     }
+  }
+
+  /** Waits until it says that once more than before the action. */
+  void awaitLineAfter(String part, Executable action) throws Throwable {
+    int before = out().length();
+    action.execute();
+    awaitLine(part, before);
+  }
+
+  /** Its exit code and standard output. */
+  String outcome() throws Exception {
+    assertTrue(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS), "it does not end: " + said());
+    return process.exitValue() + "\n" + out();
   }
 
   /** SIGTERM. */
