@@ -50,7 +50,8 @@ class MemoryDbMigrationScenario {
         CustomerLoad load = CustomerLoad.start(before)) {
       load.awaitMore(100);
       List<String> source =
-          List.of("rediss://" + USER + "@127.0.0.1:" + old.port, "--source-ca", "" + engram.caFile());
+          List.of(
+              "rediss://" + USER + "@127.0.0.1:" + old.port, "--source-ca", "" + engram.caFile());
       List<String> in = engramImport(source, "--dir", "" + engram.directory());
       cutOver(in, load);
       assertTrue(run(in, "--verify").startsWith("equal: "));

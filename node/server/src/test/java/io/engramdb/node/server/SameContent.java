@@ -48,12 +48,18 @@ final class SameContent {
     }
   }
 
-  /** Compares the primaries of two clusters, whose slots may be divided differently. */
-  static void checkClusters(List<TextClient> ones, List<TextClient> others, String what)
+  /**
+   * Compares the primaries of two clusters, whose slots may be divided differently.
+   *
+   * @param undigested a key whose value the caller compares
+   */
+  static void checkClusters(
+      List<TextClient> ones, List<TextClient> others, String undigested, String what)
       throws IOException {
     Map<String, TextClient> theirs = holders(ones);
     Map<String, TextClient> ours = holders(others);
     assertEquals(theirs.keySet(), ours.keySet(), what);
+    theirs.remove(undigested);
     for (String key : theirs.keySet()) {
       checkKey(theirs.get(key), ours.get(key), key, what, true);
     }

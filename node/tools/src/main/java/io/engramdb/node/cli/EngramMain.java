@@ -157,8 +157,7 @@ public final class EngramMain implements Runnable {
 
   private static int failed(
       Exception failure, CommandLine commandLine, CommandLine.ParseResult result) throws Exception {
-    if (failure instanceof CliException
-        || failure instanceof AdminException) {
+    if (failure instanceof CliException || failure instanceof AdminException) {
       commandLine.getErr().println("engram: " + failure.getMessage());
       return ExitCode.FAILED;
     }

@@ -52,7 +52,8 @@ final class ImportText {
     for (Verification.Finding finding : result.findings()) {
       String database = finding.database() == 0 ? "" : " of database " + finding.database();
       text.append(
-          "%s: %s %s%s\n".formatted(finding.difference(), finding.type(), finding.name(), database));
+          "%s: %s %s%s\n"
+              .formatted(finding.difference(), finding.type(), finding.name(), database));
     }
     text.append(result.state()).append(": ").append(result.keys()).append(" keys compared");
     add(text, result.differences(), "differences");

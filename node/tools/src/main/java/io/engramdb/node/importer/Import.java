@@ -131,7 +131,9 @@ public final class Import {
     return method == Method.SCAN && options.until() == Until.TOLD;
   }
 
-  /** Keeps an attempt from emptying the wrong target, or the last copy of a source that lost all. */
+  /**
+   * Keeps an attempt from emptying the wrong target, or the last copy of a source that lost all.
+   */
   private static void requireRepairable(ImportJob job, Sides sides, boolean afterFlush)
       throws IOException {
     if (!job.ownsTarget()) {

@@ -136,10 +136,6 @@ final class ImportJob {
     stage = Stage.COPIED;
   }
 
-  boolean isCopied() {
-    return stage == Stage.COPIED;
-  }
-
   /** Whether the target may have keys of this source. */
   boolean hasWritten() {
     return written;

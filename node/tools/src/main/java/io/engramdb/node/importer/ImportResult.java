@@ -3,7 +3,8 @@ package io.engramdb.node.importer;
 import java.util.List;
 
 /**
- * The outcome of an import, which is also its JSON output. The counts are those of the last attempt.
+ * The outcome of an import, which is also its JSON output. The counts are those of the last
+ * attempt.
  *
  * @param commands later commands, or for a scan the keys that were copied again
  * @param replicationId of each shard, separated by commas; empty for a scan

@@ -48,7 +48,8 @@ final class KeyAudit {
     }
     List<Key> sample =
         Stream.of(
-                comparer.sourceKeys().sample(SAMPLE_KEYS), comparer.targetKeys().sample(SAMPLE_KEYS))
+                comparer.sourceKeys().sample(SAMPLE_KEYS),
+                comparer.targetKeys().sample(SAMPLE_KEYS))
             .flatMap(List::stream)
             .distinct()
             .filter(key -> !copier.isLarge(key))

@@ -207,8 +207,7 @@ final class LiveImport implements AutoCloseable {
   }
 
   private IOException interrupted(IOException cause) {
-    return new CopyInterruptedException(
-        "the source " + address + ": " + cause.getMessage(), cause);
+    return new CopyInterruptedException("the source " + address + ": " + cause.getMessage(), cause);
   }
 
   /** After a successful {@link #run}. */

@@ -76,7 +76,7 @@ final class PsyncImport {
         shards.add(newShard(shard));
       }
       shards.forEach(this::start);
-      await(() -> shards.stream().allMatch(LiveImport::hasSnapshot));
+      await(this::haveSnapshots);
       job.copyIsComplete();
       if (until == Until.CAUGHT_UP || until == Until.CUT_OVER) {
         catchUp();
@@ -171,6 +171,10 @@ final class PsyncImport {
     threads.add(Thread.ofPlatform().daemon().name("import-shard").start(guarded));
   }
 
+  private boolean haveSnapshots() {
+    return shards.stream().allMatch(LiveImport::hasSnapshot);
+  }
+
   private boolean haveEnded() {
     return threads.stream().noneMatch(Thread::isAlive);
   }
@@ -216,12 +220,12 @@ final class PsyncImport {
       case IOException e -> throw e;
       case Throwable e -> throw new IOException(e.toString(), e);
     }
-    if (job.stop().get() && until == Until.TOLD && job.isCopied()) {
+    if (job.stop().get() && until == Until.TOLD && haveSnapshots()) {
       shards.forEach(LiveImport::stop);
       return;
     }
     job.check();
-    if (job.isCopied() && checkTime.isDue()) {
+    if (haveSnapshots() && checkTime.isDue()) {
       checkSides();
     }
   }

@@ -67,6 +67,7 @@ class IndexSchemaTest {
             "index_definition",
             reply("key_type HASH prefixes", reply("")),
             "attributes",
-            reply(reply("identifier index attribute sortable type TEXT WEIGHT 1 SORTABLE NOSTEM"))));
+            reply(
+                reply("identifier index attribute sortable type TEXT WEIGHT 1 SORTABLE NOSTEM"))));
   }
 }

@@ -126,8 +126,12 @@ class ClusterImportTest {
         TextClient c = new TextClient(source.primary(2).port());
         TextClient first = new TextClient(firstPrimary().port);
         TextClient second = new TextClient(lone.port)) {
-      SameContent.checkClusters(List.of(a, b, c), List.of(first, second), "-Dseed=" + seed);
-      assertEquals(" 4102444800123", second.call("HPEXPIRETIME", "{a}fields", "FIELDS", "1", "f"));
+      // Valkey's digest leaves out the TTLs of fields.
+      SameContent.checkClusters(
+          List.of(a, b, c), List.of(first, second), "{a}fields", "-Dseed=" + seed);
+      assertEquals(" 1 2", second.call("HMGET", "{a}fields", "f", "g"));
+      assertEquals(
+          " 4102444800123 -1", second.call("HPEXPIRETIME", "{a}fields", "FIELDS", "2", "f", "g"));
     }
   }
 
