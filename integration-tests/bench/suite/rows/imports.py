@@ -42,6 +42,8 @@ def _import(directory: Path, source: Redis, method: str) -> Run:
     command += ["--to", f"127.0.0.1:{target.port}", "--method", method, "-o", "json"]
     result, progress = directory / "result", directory / "progress"
     try:
+        with resp.Resp(target.port) as client:
+            client.ask("FLUSHALL")
         with result.open("w") as out, progress.open("w") as err:
             environment = {**os.environ, "ENGRAM_BUILD": "no"}
             process = subprocess.Popen(command, stdout=out, stderr=err, env=environment)
@@ -66,7 +68,8 @@ def _import(directory: Path, source: Redis, method: str) -> Run:
 def imports(context: Context) -> list[Line]:
     keys, directory = context.sizes.keys, context.disk() / "engram"
     source = _source(context, keys)
-    scans, syncs = context.interleave(["scan", "psync"], lambda way: _import(directory, source, way))
+    methods = ["scan", "psync"]
+    scans, syncs = context.interleave(methods, lambda method: _import(directory, source, method))
     rates = [[run.keys_per_second for run in runs] for runs in (scans, syncs)]
     stops = [[run.stop_seconds for run in runs] for runs in (scans, syncs)]
     copy, stop = f"copy of {keys:,} keys", "the writers' stop in a cut-over"

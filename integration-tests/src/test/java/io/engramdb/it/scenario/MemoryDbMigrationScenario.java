@@ -33,6 +33,9 @@ class MemoryDbMigrationScenario {
   private static final String RESTRICTED =
       "bgrewriteaof bgsave config debug migrate module psync replicaof save shutdown slaveof sync";
 
+  /** An application's user. The service's client needs INFO. */
+  private static final String NO_PAUSE = "-@dangerous +info";
+
   @TempDir Path temp;
 
   @Test
@@ -45,7 +48,7 @@ class MemoryDbMigrationScenario {
             .with("--single-node")
             .with("--set", "maxmemory-policy=noeviction");
     try (Cluster engram = Cluster.start(options);
-        RestrictedValkey old = new RestrictedValkey(temp.resolve("old"), engram, "-@dangerous");
+        RestrictedValkey old = new RestrictedValkey(temp.resolve("old"), engram, NO_PAUSE);
         SampleService before = old.startService();
         CustomerLoad load = CustomerLoad.start(before)) {
       load.awaitMore(100);

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Compares all that two servers hold: by Redis' digest, and what that leaves out. */
 final class SameContent {
@@ -40,7 +41,15 @@ final class SameContent {
       TreeSet<String> keys = new TreeSet<>(keys(one));
       assertEquals(String.join(" ", keys), String.join(" ", new TreeSet<>(keys(other))), what);
       for (String key : keys) {
-        checkKey(one, other, key, what + ", database " + i, details);
+        String which = what + ", key " + key + " of database " + i;
+        assertEquals(
+            one.call("DEBUG", "DIGEST-VALUE", key).strip(),
+            other.call("DEBUG", "DIGEST-VALUE", key).strip(),
+            which);
+        assertEquals(one.call("PEXPIRETIME", key), other.call("PEXPIRETIME", key), which);
+        if (details && one.call("TYPE", key).equals("stream")) {
+          assertEquals(stream(one, key), stream(other, key), which);
+        }
       }
     }
     if (details) {
@@ -49,47 +58,75 @@ final class SameContent {
   }
 
   /**
-   * Compares the primaries of two clusters, whose slots may be divided differently.
+   * Compares the primaries of two clusters, whose slots may be divided differently. It reads the
+   * values as a client does, because Valkey computes other digests.
    *
-   * @param undigested a key whose value the caller compares
+   * @param idleConsumers whether consumers without pending entries count
    */
   static void checkClusters(
-      List<TextClient> ones, List<TextClient> others, String undigested, String what)
+      List<TextClient> ones, List<TextClient> others, boolean idleConsumers, String what)
       throws IOException {
-    Map<String, TextClient> theirs = holders(ones);
-    Map<String, TextClient> ours = holders(others);
+    Map<String, String> theirs = contents(ones);
+    Map<String, String> ours = contents(others);
     assertEquals(theirs.keySet(), ours.keySet(), what);
-    theirs.remove(undigested);
-    for (String key : theirs.keySet()) {
-      checkKey(theirs.get(key), ours.get(key), key, what, true);
-    }
+    String ignored = idleConsumers ? "^$" : "  name c\\d pel-count 0 pending ";
+    theirs.forEach(
+        (key, content) ->
+            assertEquals(
+                content.replaceAll(ignored, ""),
+                ours.get(key).replaceAll(ignored, ""),
+                what + ", key " + key));
     for (TextClient other : others) {
       assertEquals(libraries(ones.getFirst()), libraries(other), what);
     }
   }
 
-  private static Map<String, TextClient> holders(List<TextClient> primaries) throws IOException {
-    Map<String, TextClient> holders = new TreeMap<>();
+  private static Map<String, String> contents(List<TextClient> primaries) throws IOException {
+    Map<String, String> contents = new TreeMap<>();
     for (TextClient primary : primaries) {
       awaitExpiries(primary);
-      keys(primary).forEach(key -> holders.put(key, primary));
+      for (String key : keys(primary)) {
+        if (!key.isEmpty()) {
+          contents.put(key, primary.call("PEXPIRETIME", key) + " " + value(primary, key));
+        }
+      }
     }
-    holders.remove("");
-    return holders;
+    return contents;
   }
 
-  private static void checkKey(
-      TextClient one, TextClient other, String key, String what, boolean details)
-      throws IOException {
-    String which = what + ", key " + key;
-    assertEquals(
-        one.call("DEBUG", "DIGEST-VALUE", key).strip(),
-        other.call("DEBUG", "DIGEST-VALUE", key).strip(),
-        which);
-    assertEquals(one.call("PEXPIRETIME", key), other.call("PEXPIRETIME", key), which);
-    if (details && one.call("TYPE", key).equals("stream")) {
-      assertEquals(stream(one, key), stream(other, key), which);
+  private static String value(TextClient client, String key) throws IOException {
+    String type = client.call("TYPE", key);
+    return type
+        + switch (type) {
+          case "string" -> client.call("GET", key);
+          case "list" -> client.call("LRANGE", key, "0", "-1");
+          case "set" -> sorted(client.call("SMEMBERS", key)).toString();
+          case "zset" -> scores(client.call("ZRANGE", key, "0", "-1", "WITHSCORES"));
+          case "hash" -> fields(client, key);
+          default -> stream(client, key);
+        };
+  }
+
+  private static List<String> sorted(String elements) {
+    return Stream.of(elements.split(" ", -1)).skip(1).sorted().toList();
+  }
+
+  /** Servers print the same score with different digits. */
+  private static String scores(String pairs) {
+    String[] words = pairs.split(" ", -1);
+    for (int i = 2; i < words.length; i += 2) {
+      words[i] = "" + (Double.parseDouble(words[i].replace("inf", "Infinity")) + 0.0);
     }
+    return String.join(" ", words);
+  }
+
+  private static String fields(TextClient client, String key) throws IOException {
+    StringBuilder fields = new StringBuilder();
+    for (String field : sorted(client.call("HKEYS", key))) {
+      fields.append(' ').append(field).append(' ').append(client.call("HGET", key, field));
+      fields.append(client.call("HPEXPIRETIME", key, "FIELDS", "1", field));
+    }
+    return fields.toString();
   }
 
   /** Keys that live for moments only go at different moments. */

@@ -120,18 +120,15 @@ class ClusterImportTest {
     return TestCluster.awaitPrimary(replicated.stream().filter(TestNode::isRunning).toList());
   }
 
-  private void compareIndependently() throws IOException {
+  private void compareIndependently(boolean scanned) throws IOException {
     try (TextClient a = new TextClient(source.primary(0).port());
         TextClient b = new TextClient(source.primary(1).port());
         TextClient c = new TextClient(source.primary(2).port());
         TextClient first = new TextClient(firstPrimary().port);
         TextClient second = new TextClient(lone.port)) {
-      // Valkey's digest leaves out the TTLs of fields.
+      // Valkey does not replicate a consumer that has claimed nothing.
       SameContent.checkClusters(
-          List.of(a, b, c), List.of(first, second), "{a}fields", "-Dseed=" + seed);
-      assertEquals(" 1 2", second.call("HMGET", "{a}fields", "f", "g"));
-      assertEquals(
-          " 4102444800123 -1", second.call("HPEXPIRETIME", "{a}fields", "FIELDS", "2", "f", "g"));
+          List.of(a, b, c), List.of(first, second), scanned, "-Dseed=" + seed);
     }
   }
 
@@ -167,7 +164,7 @@ class ClusterImportTest {
       stopWriters();
       assertHas(work.done(), "cut over: ", "of 3 shards", "all keys were compared");
     }
-    compareIndependently();
+    compareIndependently(true);
     try (ImportProcess work = begin(app, 2, "--verify")) {
       assertHas(work.done(), "equal: ");
     }
@@ -221,7 +218,7 @@ class ClusterImportTest {
       assertHas(work.done(), "cut over: ", "of 3 shards", "later commands");
     }
     stopWriters();
-    compareIndependently();
+    compareIndependently(false);
   }
 
   @Test
@@ -234,7 +231,7 @@ class ClusterImportTest {
       work.tellToEnd();
       assertHas(work.done(), "has run FLUSHALL", "stopped: ");
     }
-    compareIndependently();
+    compareIndependently(false);
   }
 
   private void awaitAllShards(ImportProcess work, Executable action) throws Throwable {
