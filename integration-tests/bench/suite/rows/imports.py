@@ -27,18 +27,18 @@ class Run:
 
 
 def _source(context: Context, keys: int) -> Redis:
-    flags = ("--enable-debug-command", "yes", "--notify-keyspace-events", "AE")
-    flags += ("--repl-diskless-sync-delay", "0")
+    flags = ["--enable-debug-command", "yes", "--notify-keyspace-events", "AE"]
+    flags += ["--repl-diskless-sync-delay", "0"]
     source = context.run_server(lambda: Redis("redis", context.disk() / "redis", *flags))
     with resp.Resp(source.port) as client:
         client.ask("DEBUG", "POPULATE", str(keys), "key", str(VALUE_BYTES))
     return source
 
 
-def _import(directory: Path, source: Redis, method: str) -> Run:
-    """Cuts over into a new node."""
+def _import(directory: Path, source: Redis, method: str, end: str = "--cut-over") -> Run:
+    """Imports into a new node."""
     target = EngramNode("engram", directory, HEAP)
-    command = [launcher(), "import", f"redis://127.0.0.1:{source.port}", "--cut-over"]
+    command = [launcher(), "import", f"redis://127.0.0.1:{source.port}", end]
     command += ["--to", f"127.0.0.1:{target.port}", "--method", method, "-o", "json"]
     result, progress = directory / "result", directory / "progress"
     try:
@@ -82,7 +82,9 @@ def imports(context: Context) -> list[Line]:
 def import_memory(context: Context) -> list[Line]:
     few, many = context.sizes.keys, context.sizes.most_keys
     directory = context.disk() / "engram"
-    small, large = (_import(directory, _source(context, keys), "scan") for keys in (few, many))
+    small, large = (
+        _import(directory, _source(context, keys), "scan", "--once") for keys in (few, many)
+    )
     context.say(f"{many:,} keys: {large}")
     work = f"peak memory of the importer with {many:,} keys"
     ours, theirs = [large.peak_megabytes], [small.peak_megabytes]

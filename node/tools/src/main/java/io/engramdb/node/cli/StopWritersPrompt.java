@@ -16,6 +16,7 @@ final class StopWritersPrompt implements Import.Prompt {
   }
 
   @Override
+  @SuppressWarnings("SystemConsoleNull") // Java 25 returns null again without a terminal.
   public void askToStopWriters() {
     Console console = System.console();
     if (console == null || !console.isTerminal() || answered) {

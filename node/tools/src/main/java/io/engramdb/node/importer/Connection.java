@@ -7,6 +7,7 @@ import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.RespClient.ErrorReply;
 import io.engramdb.node.replication.ServerAddress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,8 @@ final class Connection implements AutoCloseable {
   private final String node;
   private final RespClient client;
   private int database;
+  private boolean unflushed;
+  private long flushedNs = System.nanoTime();
   private volatile boolean closed;
 
   /**
@@ -87,6 +90,7 @@ final class Connection implements AutoCloseable {
       bytes[i] =
           words[i] instanceof byte[] array ? array : words[i].toString().getBytes(ISO_8859_1);
     }
+    unflushed = true;
     try {
       client.send(bytes);
     } catch (IOException e) {
@@ -95,6 +99,11 @@ final class Connection implements AutoCloseable {
   }
 
   void flush() throws IOException {
+    if (!unflushed) {
+      return;
+    }
+    unflushed = false;
+    flushedNs = System.nanoTime();
     try {
       client.flush();
     } catch (IOException e) {
@@ -144,6 +153,11 @@ final class Connection implements AutoCloseable {
     close();
     return new CopyInterruptedException(
         "the connection to " + node + " was lost (" + cause.getMessage() + ")", cause);
+  }
+
+  /** Whether the last request is that old. Not while replies are outstanding. */
+  boolean isIdleFor(Duration time) {
+    return !unflushed && System.nanoTime() - flushedNs > time.toNanos();
   }
 
   boolean isClosed() {

@@ -88,6 +88,11 @@ final class ImportTarget implements CommandTarget {
     }
   }
 
+  /** Keeps idle connections open, and notices lost ones. */
+  void ping() throws IOException {
+    sendEverywhere(0, 0, SourceLink.ascii("PING"));
+  }
+
   void delete(int database, byte[] key) throws IOException {
     sendOfKey(key, false, database, 0, SourceLink.ascii("UNLINK"), key);
   }

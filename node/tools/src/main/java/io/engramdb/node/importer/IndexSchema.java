@@ -43,9 +43,9 @@ record IndexSchema(List<String> arguments, Set<String> outline) {
     }
 
     private void addAll(List<?> reply) {
-      for (int i = 0; i < reply.size(); i++) {
-        String name = text(reply.get(i)).toUpperCase(Locale.ROOT).replace("_", "");
-        Object value = i + 1 < reply.size() ? reply.get(i + 1) : null;
+      for (int i = 0; i < reply.size(); ) {
+        String name = text(reply.get(i++)).toUpperCase(Locale.ROOT).replace("_", "");
+        Object value = i < reply.size() ? reply.get(i) : null;
         if (FLAGS.contains(name) && !text(value).matches("[01]")) {
           values.put(name, "1");
           continue;

@@ -94,7 +94,7 @@ final class KeyComparer implements AutoCloseable {
       kind = atTarget == Outcome.READ ? Kind.EXTRA : null;
     } else if (atTarget != Outcome.READ) {
       kind = Kind.MISSING;
-    } else if (!wanted.value().equals(found.value())) {
+    } else if (!wanted.hasValueOf(found)) {
       kind = Kind.CONTENT;
     } else {
       kind = sameExpiry ? null : Kind.TTL;

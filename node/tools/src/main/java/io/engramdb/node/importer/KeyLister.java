@@ -39,23 +39,42 @@ final class KeyLister {
 
   /** Passes on each key that exists throughout the scan, at least once. */
   boolean scan(int shard, Consumer consumer) throws IOException {
-    for (int database : databases(shard)) {
-      String cursor = "0";
-      do {
-        Connection connection = primaries.at(shard, database);
-        List<?> reply = list(connection.ask("SCAN", cursor, "COUNT", SCAN_COUNT));
-        if (reply.size() != 2) {
-          throw new ImportException(connection + " has a malformed reply to SCAN");
-        }
-        cursor = text(reply.getFirst());
-        List<Key> keys =
-            list(reply.getLast()).stream().map(name -> new Key(database, (byte[]) name)).toList();
-        if (!consumer.accept(keys)) {
+    try (Primaries own = primaries.copy()) {
+      for (int database : databases(shard)) {
+        if (!scan(own.at(shard, database), database, consumer)) {
           return false;
         }
-      } while (!cursor.equals("0"));
+      }
     }
     return true;
+  }
+
+  /** Stays on one connection, because another may lead to a restarted server with other cursors. */
+  private static boolean scan(Connection connection, int database, Consumer consumer)
+      throws IOException {
+    requestPage(connection, "0");
+    while (true) {
+      List<?> reply = list(connection.require("SCAN", connection.receive()));
+      if (reply.size() != 2) {
+        throw new ImportException(connection + " has a malformed reply to SCAN");
+      }
+      String cursor = text(reply.getFirst());
+      if (!cursor.equals("0")) {
+        // The server lists the next page while the consumer works.
+        requestPage(connection, cursor);
+      }
+      List<Key> keys =
+          list(reply.getLast()).stream().map(name -> new Key(database, (byte[]) name)).toList();
+      boolean goesOn = consumer.accept(keys);
+      if (!goesOn || cursor.equals("0")) {
+        return goesOn;
+      }
+    }
+  }
+
+  private static void requestPage(Connection connection, String cursor) throws IOException {
+    connection.send("SCAN", cursor, "COUNT", SCAN_COUNT);
+    connection.flush();
   }
 
   /** Returns random keys, up to so many of each database of each shard. */

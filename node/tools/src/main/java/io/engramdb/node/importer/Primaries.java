@@ -2,6 +2,7 @@ package io.engramdb.node.importer;
 
 import io.engramdb.node.replication.DatabaseMap;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * on both sides. One thread.
  */
 final class Primaries implements AutoCloseable {
+  /** A server's directive {@code timeout} may close a connection that is idle for longer. */
+  private static final Duration MAX_IDLE = Duration.ofSeconds(15);
+
   private final Servers servers;
   private final Topology topology;
   private final DatabaseMap databases;
@@ -49,6 +53,10 @@ final class Primaries implements AutoCloseable {
 
   Connection at(int shard, int database) throws IOException {
     Connection connection = connections.get(shard);
+    if (connection != null && connection.isIdleFor(MAX_IDLE)) {
+      connection.close();
+      connection = null;
+    }
     if (connection == null) {
       connection = servers.connect(topology.primary(shard));
       connections.put(shard, connection);

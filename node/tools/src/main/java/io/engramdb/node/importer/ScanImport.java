@@ -167,6 +167,7 @@ final class ScanImport implements AutoCloseable {
       deferredTime.restart();
     }
     if (audits) {
+      target.ping();
       target.drain();
       checkTarget();
       audit.run();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The digest of one value, without what differs between servers with equal data or cannot be
@@ -29,6 +30,10 @@ final class ValueDigest extends KeyVisitor {
   private final long horizonMs;
   private RdbDigest digest = new RdbDigest();
   private final List<StreamId> entries = new ArrayList<>();
+
+  /** A string that is not in the digest yet, because comparing it is quicker. */
+  private byte @Nullable [] string;
+
   private boolean empty = true;
   private boolean changesSilently;
 
@@ -49,13 +54,24 @@ final class ValueDigest extends KeyVisitor {
     return changesSilently;
   }
 
+  boolean hasValueOf(ValueDigest other) {
+    return (string != null && other.string != null)
+        ? Arrays.equals(string, other.string)
+        : value().equals(other.value());
+  }
+
   String value() {
+    if (string != null) {
+      digest.string(UNNAMED, string);
+      string = null;
+    }
     return digest.value();
   }
 
   @Override
   protected void begin(RdbKey key, Kind kind, long count) {
     digest = new RdbDigest();
+    string = null;
     entries.clear();
     changesSilently = kind == Kind.STREAM;
     empty = kind != Kind.STREAM && kind != Kind.STRING && kind != Kind.MODULE;
@@ -76,7 +92,7 @@ final class ValueDigest extends KeyVisitor {
         && Arrays.equals(value, 0, HLL_MAGIC.length, HLL_MAGIC, 0, HLL_MAGIC.length)) {
       Arrays.fill(value, HLL_CACHE_START, HLL_CACHE_END, (byte) 0);
     }
-    digest.string(UNNAMED, value);
+    string = value;
   }
 
   @Override

@@ -101,14 +101,16 @@ final class ValueReader implements AutoCloseable {
     for (int at = 0; at < keys.size(); ) {
       List<Key> batch = batch(keys, at, MAX_BATCH_KEYS);
       at += batch.size();
+      outstanding.clear();
       for (Key key : batch) {
-        primaries.of(key).send("EXISTS", key.bytes());
+        outstanding.add(primaries.of(key));
+        outstanding.getLast().send("EXISTS", key.bytes());
       }
       primaries.flush();
-      for (Key key : batch) {
-        Connection connection = primaries.of(key);
+      for (int i = 0; i < batch.size(); i++) {
+        Connection connection = outstanding.get(i);
         if (Long.valueOf(0).equals(connection.require("EXISTS", connection.receive()))) {
-          absent.add(key);
+          absent.add(batch.get(i));
         }
       }
     }

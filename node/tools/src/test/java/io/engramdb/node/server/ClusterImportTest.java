@@ -1,6 +1,5 @@
 package io.engramdb.node.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.commands.CommandKeys;
