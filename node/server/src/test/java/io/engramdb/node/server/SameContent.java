@@ -7,7 +7,10 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.rdb.TextClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Compares all that two servers hold: by Redis' digest, and what that leaves out. */
 final class SameContent {
@@ -52,6 +55,78 @@ final class SameContent {
     if (details) {
       assertEquals(libraries(one), libraries(other), what);
     }
+  }
+
+  /**
+   * Compares the primaries of two clusters, whose slots may be divided differently. It reads the
+   * values as a client does, because Valkey computes other digests.
+   *
+   * @param idleConsumers whether consumers without pending entries count
+   */
+  static void checkClusters(
+      List<TextClient> ones, List<TextClient> others, boolean idleConsumers, String what)
+      throws IOException {
+    Map<String, String> theirs = contents(ones);
+    Map<String, String> ours = contents(others);
+    assertEquals(theirs.keySet(), ours.keySet(), what);
+    String ignored = idleConsumers ? "^$" : "  name c\\d pel-count 0 pending ";
+    theirs.forEach(
+        (key, content) ->
+            assertEquals(
+                content.replaceAll(ignored, ""),
+                ours.get(key).replaceAll(ignored, ""),
+                what + ", key " + key));
+    for (TextClient other : others) {
+      assertEquals(libraries(ones.getFirst()), libraries(other), what);
+    }
+  }
+
+  private static Map<String, String> contents(List<TextClient> primaries) throws IOException {
+    Map<String, String> contents = new TreeMap<>();
+    for (TextClient primary : primaries) {
+      awaitExpiries(primary);
+      for (String key : keys(primary)) {
+        if (!key.isEmpty()) {
+          contents.put(key, primary.call("PEXPIRETIME", key) + " " + value(primary, key));
+        }
+      }
+    }
+    return contents;
+  }
+
+  private static String value(TextClient client, String key) throws IOException {
+    String type = client.call("TYPE", key);
+    return type
+        + switch (type) {
+          case "string" -> client.call("GET", key);
+          case "list" -> client.call("LRANGE", key, "0", "-1");
+          case "set" -> sorted(client.call("SMEMBERS", key)).toString();
+          case "zset" -> scores(client.call("ZRANGE", key, "0", "-1", "WITHSCORES"));
+          case "hash" -> fields(client, key);
+          default -> stream(client, key);
+        };
+  }
+
+  private static List<String> sorted(String elements) {
+    return Stream.of(elements.split(" ", -1)).skip(1).sorted().toList();
+  }
+
+  /** Servers print the same score with different digits. */
+  private static String scores(String pairs) {
+    String[] words = pairs.split(" ", -1);
+    for (int i = 2; i < words.length; i += 2) {
+      words[i] = "" + (Double.parseDouble(words[i].replace("inf", "Infinity")) + 0.0);
+    }
+    return String.join(" ", words);
+  }
+
+  private static String fields(TextClient client, String key) throws IOException {
+    StringBuilder fields = new StringBuilder();
+    for (String field : sorted(client.call("HKEYS", key))) {
+      fields.append(' ').append(field).append(' ').append(client.call("HGET", key, field));
+      fields.append(client.call("HPEXPIRETIME", key, "FIELDS", "1", field));
+    }
+    return fields.toString();
   }
 
   /** Keys that live for moments only go at different moments. */
