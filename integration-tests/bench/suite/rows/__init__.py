@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from ..context import Context
 from ..lines import Line
 from . import absence, complexity, growth, latency, lifecycle, memory, quorum, single, snapshot
+from .audit import audit
 from .changes import one_node as followed_node
 from .changes import three_zones as followed_zones
 from .compaction import compaction
@@ -66,6 +67,7 @@ ROWS = [
     Row("compaction", "one node with snapshots vs peers with AOF rewrites", compaction, VALKEY),
     Row("encryption", "one node with a data key vs without", encrypted_node),
     Row("encrypted", "three zones with a data key vs without", encrypted_zones),
+    Row("audit", "one node with the audit trail vs without", audit),
     Row("changes", "one node with a reader of all changes vs without", followed_node),
     Row("followed", "three zones with a reader of all changes vs without", followed_zones),
     Row("regions", "three zones with one peer region vs without", regions),

@@ -24,6 +24,9 @@ public final class ClientState {
 
   public final String localAddress;
 
+  /** The address that {@code engram endpoint} states for its client; unverified. Else empty. */
+  public String forwardedFor = "";
+
   /** Shard time when the connection was made, milliseconds. */
   public long createdMs;
 

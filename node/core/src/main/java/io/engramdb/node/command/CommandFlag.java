@@ -69,6 +69,12 @@ public enum CommandFlag {
   NEEDS_TOPOLOGY,
   /** See {@link CommandSpec#isAlwaysSync}. */
   ALWAYS_SYNC,
+  /** The audit trail records its first argument, which names a user, a member or the like. */
+  NAMES_SUBJECT,
+  /** All its arguments are such names. */
+  NAMES_SUBJECTS,
+  /** Its arguments are directives and their values. The audit trail records the directives. */
+  SETS_PARAMETERS,
   /** Its first argument is a channel, for which the user needs permission. */
   PUBLISHES,
   /** All its arguments are such channels. */

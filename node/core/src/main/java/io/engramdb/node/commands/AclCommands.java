@@ -4,6 +4,8 @@ import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.CHANGES_CATALOG;
 import static io.engramdb.node.command.CommandFlag.INFORMS;
 import static io.engramdb.node.command.CommandFlag.LOADING;
+import static io.engramdb.node.command.CommandFlag.NAMES_SUBJECT;
+import static io.engramdb.node.command.CommandFlag.NAMES_SUBJECTS;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.ReplyMerge.ACL_LOG;
@@ -171,7 +173,7 @@ public final class AclCommands implements CommandFamily {
         .add(ON_ANCHOR);
     admin(table, "deluser", "6.0.0", -3, this::delUser)
         .logged()
-        .flags(CHANGES_CATALOG)
+        .flags(CHANGES_CATALOG, NAMES_SUBJECTS)
         .add(ON_ANCHOR, Restriction.users(2, Integer.MAX_VALUE));
     admin(table, "dryrun", "7.0.0", -4, this::dryRun).add(ON_ANCHOR, Restriction.NONE);
     table
@@ -186,7 +188,7 @@ public final class AclCommands implements CommandFamily {
     admin(table, "save", "6.0.0", 2, this::save).add(ON_ANCHOR);
     admin(table, "setuser", "6.0.0", -3, this::setUser)
         .logged()
-        .flags(CHANGES_CATALOG)
+        .flags(CHANGES_CATALOG, NAMES_SUBJECT)
         .add(ON_ANCHOR, MemoryCost.COMPILED, Secrets.from(2), Restriction.users(2, 1));
     admin(table, "users", "6.0.0", 2, this::names).add(ON_ANCHOR, Restriction.NONE);
     table

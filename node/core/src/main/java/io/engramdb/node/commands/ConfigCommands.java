@@ -4,6 +4,7 @@ import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.CHANGES_CATALOG;
 import static io.engramdb.node.command.CommandFlag.LOADING;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
+import static io.engramdb.node.command.CommandFlag.SETS_PARAMETERS;
 import static io.engramdb.node.command.CommandFlag.STALE;
 import static io.engramdb.node.command.ReplyMerge.FIRST;
 import static io.engramdb.node.command.Traits.KEYLESS;
@@ -98,7 +99,7 @@ public final class ConfigCommands implements CommandFamily {
         .add(ON_ANCHOR, PASSWORDS, Restriction.NONE);
     table
         .other("set", "2.0.0", -4, this::set)
-        .flags(ADMIN, NOSCRIPT, LOADING, STALE, CHANGES_CATALOG)
+        .flags(ADMIN, NOSCRIPT, LOADING, STALE, CHANGES_CATALOG, SETS_PARAMETERS)
         .add(KEYLESS, Routing.of(Policy.CONFIGURE), PASSWORDS, Restriction.parameters(2));
     table
         .other("resetstat", "2.0.0", 2, this::resetStat)

@@ -197,6 +197,7 @@ public final class ConnectionCommands implements CommandFamily {
       AclLog.Context where =
           client.transaction.open ? AclLog.Context.MULTI : AclLog.Context.TOP_LEVEL;
       users.log().add(Verdict.AUTH, where, args.text(0), name, client);
+      users.auditLogin(client, name, /* accepted= */ false);
       // The user or its password may be in the part of the log that is not loaded yet.
       throw status.loading() ? CommandError.LOADING : WRONG_PASSWORD;
     }
@@ -205,6 +206,7 @@ public final class ConnectionCommands implements CommandFamily {
       throw CommandError.err("Token login is not allowed inside a transaction");
     }
     users.become(client, user);
+    users.auditLogin(client, name, /* accepted= */ true);
     if (byToken) {
       client.loginExpiresMs = context.nowMs() + TokenLogin.SESSION_LIFETIME.toMillis();
     }

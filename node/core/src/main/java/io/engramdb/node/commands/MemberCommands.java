@@ -2,6 +2,7 @@ package io.engramdb.node.commands;
 
 import static io.engramdb.node.command.CommandFlag.ADMIN;
 import static io.engramdb.node.command.CommandFlag.LOADING;
+import static io.engramdb.node.command.CommandFlag.NAMES_SUBJECT;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 import static io.engramdb.node.command.CommandFlag.NO_MULTI;
 import static io.engramdb.node.command.CommandFlag.STALE;
@@ -81,21 +82,24 @@ final class MemberCommands implements CommandFamily {
         .add(ON_ANCHOR, Restriction.NONE);
     table
         .other("add", SINCE, 3, change(MembershipPort::add))
-        .flags(ADMIN, NOSCRIPT, NO_MULTI)
+        .flags(ADMIN, NOSCRIPT, NO_MULTI, NAMES_SUBJECT)
         .add(ON_ANCHOR);
     table
         .other("remove", SINCE, 3, change(MembershipPort::remove))
-        .flags(ADMIN, NOSCRIPT, NO_MULTI)
+        .flags(ADMIN, NOSCRIPT, NO_MULTI, NAMES_SUBJECT)
         .add(ON_ANCHOR);
     table
         .other("forget", SINCE, 3, change(MembershipPort::removeShard))
-        .flags(ADMIN, NOSCRIPT, NO_MULTI)
+        .flags(ADMIN, NOSCRIPT, NO_MULTI, NAMES_SUBJECT)
         .add(ON_ANCHOR);
     table
         .other("config", SINCE, 2, this::config)
         .flags(ADMIN, NOSCRIPT, LOADING, STALE)
         .add(ON_ANCHOR, Restriction.NONE);
-    table.other("replace", SINCE, 4, this::replace).flags(ADMIN, NOSCRIPT, NO_MULTI).add(ON_ANCHOR);
+    table
+        .other("replace", SINCE, 4, this::replace)
+        .flags(ADMIN, NOSCRIPT, NO_MULTI, NAMES_SUBJECT)
+        .add(ON_ANCHOR);
     table
         .other("archive", SINCE, 2, this::archive)
         .flags(ADMIN, NOSCRIPT, NO_MULTI)

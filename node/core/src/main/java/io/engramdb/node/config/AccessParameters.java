@@ -1,5 +1,6 @@
 package io.engramdb.node.config;
 
+import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.base.IpRange;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,7 @@ final class AccessParameters {
     t.integer("linearizable-read-timeout-ms", 2000, 100, 60_000).tunable();
     t.row("async-users", new WordList("user names"), "");
     t.integer("async-max-lag-ms", 250, 0, 10_000);
+    t.bool("audit-log", false).since(FeatureVersion.EXTENDED_TRANSACTIONS).clusterWide();
     t.row("client-allow-list", new IpRanges(), "");
     t.row("managed-by-control-plane", new WordList("a login and its locks"), "");
     t.row("managed-by-operator", new WordList("a login and its locks"), "");

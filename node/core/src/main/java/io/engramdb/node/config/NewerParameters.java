@@ -54,7 +54,6 @@ final class NewerParameters {
     t.integer("events-per-io-thread", 2, -1, LONG).withoutEffect().hidden();
     t.bool("extended-redis-compatibility", false).withoutEffect().hidden();
     t.words("hash-seed", "").withoutEffect().hidden();
-    t.words("log-format", "legacy").withoutEffect().hidden();
     t.words("log-timestamp-format", "legacy").withoutEffect().hidden();
     t.bool("mptcp", false).withoutEffect().hidden();
     t.integer("prefetch-batch-max-size", 16, -1, LONG).withoutEffect().hidden();

@@ -84,6 +84,7 @@ final class RedisParameters {
     t.text("pidfile", "").withoutEffect();
     t.oneOf("loglevel", "notice", "debug", "verbose", "notice", "warning", "nothing");
     t.text("logfile", "").atStart();
+    t.words("log-format", "legacy").hidden();
     t.bool("syslog-enabled", false).withoutEffect();
     t.text("syslog-ident", "redis").withoutEffect();
     t.oneOf(

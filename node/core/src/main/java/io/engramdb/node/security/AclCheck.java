@@ -122,6 +122,7 @@ public final class AclCheck implements AdmissionCheck {
     }
     if (verdict != Verdict.ALLOWED) {
       users.log().add(verdict, context, denied(spec, args), account.name(), client);
+      users.audit().commandRefused(client, context, spec, verdict.wireName());
     }
     return verdict;
   }

@@ -22,6 +22,7 @@ public final class AuthCheck implements AdmissionCheck {
     if (!users.needsLogin(client) || spec.has(CommandFlag.NO_AUTH)) {
       return null;
     }
+    users.audit().refusedWithoutLogin(client, spec);
     return CommandError.NO_AUTH;
   }
 }

@@ -38,11 +38,13 @@ public final class ImporterLogin {
       return false;
     }
     if (!trust.accepts(args.copy(tokenIndex))) {
+      users.audit().loginRefused(client, LISTED_NAME, "token", "wrong-token");
       throw new CommandError(UNKNOWN_TOKEN, "No node of this cluster has announced the token");
     }
     client.user = LISTED_NAME;
     client.account = new UserAccount(users, users.rules().parseLogged(LISTED_NAME, RULES), true);
     client.authenticated = true;
+    users.audit().loggedIn(client, LISTED_NAME, "token");
     return true;
   }
 }

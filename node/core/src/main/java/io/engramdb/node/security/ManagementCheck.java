@@ -86,6 +86,7 @@ public final class ManagementCheck implements AdmissionCheck {
       return null;
     }
     users.log().add(Verdict.COMMAND, context, spec.fullName(), String.valueOf(client.user), client);
+    users.audit().commandRefused(client, context, spec, "managed-cluster");
     return new CommandError("NOPERM", reason);
   }
 }

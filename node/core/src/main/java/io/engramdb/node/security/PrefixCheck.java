@@ -90,6 +90,10 @@ public final class PrefixCheck {
     if (client.account instanceof UserAccount account) {
       String keys = Excerpt.of(prefix.array(), 0, prefix.length()) + '*';
       account.registry().log().add(Verdict.KEY, where, keys, account.name(), client);
+      account
+          .registry()
+          .audit()
+          .commandRefused(client, where, client.lastCommand, Verdict.KEY.wireName());
     }
     return new CommandError("NOPERM", "No permissions to access a key");
   }

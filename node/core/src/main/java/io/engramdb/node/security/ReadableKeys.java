@@ -57,6 +57,10 @@ public final class ReadableKeys {
       String name = Excerpt.of(key, 0, key.length);
       AclLog.Context where = AclLog.Context.TOP_LEVEL;
       account.registry().log().add(Verdict.KEY, where, name, account.name(), client);
+      account
+          .registry()
+          .audit()
+          .commandRefused(client, where, client.lastCommand, Verdict.KEY.wireName());
     }
     return new CommandError("NOPERM", "No permissions to access a key");
   }

@@ -46,6 +46,7 @@ public final class UserRegistry {
   private final Map<String, String> logged = new HashMap<>();
   private volatile Map<String, String> internal = Map.of();
   private final ConcurrentSkipListMap<String, User> users = new ConcurrentSkipListMap<>();
+  private final AuditTrail audit = new AuditTrail(users::containsKey);
   private final Map<String, UserAccount> accounts = new HashMap<>();
   private Listener listener = (account, before, after) -> {};
   private final ImporterLogin importers = new ImporterLogin(this);
@@ -109,6 +110,10 @@ public final class UserRegistry {
 
   public AclLog log() {
     return log;
+  }
+
+  public AuditTrail audit() {
+    return audit;
   }
 
   /** Adds a listener; call before the first client connects. */
@@ -268,13 +273,38 @@ public final class UserRegistry {
       User user = users.get(name);
       if (user != null && user.enabled() && !internal.containsKey(name)) {
         become(client, user);
+        audit.loggedIn(client, name, "certificate");
         return true;
       }
     }
     if (!names.isEmpty()) {
       log.add(Verdict.CERTIFICATE, AclLog.Context.TOP_LEVEL, "", names.getFirst(), client);
+      auditRefusal(client, names.getFirst(), "certificate");
     }
     return false;
+  }
+
+  /** Adds the result of {@link #authenticate} for a client to the audit trail. */
+  public void auditLogin(ClientState client, String name, boolean accepted) {
+    if (!audit.isOn()) {
+      return;
+    }
+    User user = users.get(name);
+    String credentials = user != null && tokens.appliesTo(user) ? "token" : "password";
+    if (accepted) {
+      audit.loggedIn(client, name, credentials);
+    } else {
+      auditRefusal(client, name, credentials);
+    }
+  }
+
+  private void auditRefusal(ClientState client, String name, String credentials) {
+    User user = users.get(name);
+    String reason = "unknown-user";
+    if (user != null) {
+      reason = user.enabled() ? "wrong-" + credentials : "disabled-user";
+    }
+    audit.loginRefused(client, name, credentials, reason);
   }
 
   /** The user of that name, if it is enabled and the password is one of its own; else null. */

@@ -2,7 +2,9 @@ package io.engramdb.node.session;
 
 import io.engramdb.node.command.CatalogChange;
 import io.engramdb.node.command.CatalogPort;
+import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.ReplyBuffer;
+import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.shard.Outcome;
 import java.util.Arrays;
 import java.util.List;
@@ -34,12 +36,26 @@ final class CatalogReplies {
   void fill(List<CatalogPort.Reply> replies, ReplyWriters writers, int protocol) {
     // Backwards, so that an insertion does not move the remaining gaps.
     for (int i = replies.size() - 1; i >= 0; i--) {
-      ReplyBuffer buffer = new ReplyBuffer();
-      replies.get(i).writeTo(writers.writer(protocol, buffer));
-      queue.insert(
-          origin + calls.get(i).replyMark(),
-          Arrays.copyOfRange(buffer.array(), buffer.start(), buffer.end()));
+      queue.insert(origin + calls.get(i).replyMark(), encode(replies.get(i), writers, protocol));
     }
     queue.endHold();
+  }
+
+  /** Reports the replies to the executor's listener, also if the client has left. */
+  static void report(
+      List<CatalogPort.Reply> replies,
+      ReplyWriters writers,
+      CommandExecutor executor,
+      ClientState client) {
+    for (int i = 0; i < replies.size(); i++) {
+      CatalogPort.Reply reply = replies.get(i);
+      executor.answeredLater(client, i, () -> encode(reply, writers, client.protocol));
+    }
+  }
+
+  private static byte[] encode(CatalogPort.Reply reply, ReplyWriters writers, int protocol) {
+    ReplyBuffer buffer = new ReplyBuffer();
+    reply.writeTo(writers.writer(protocol, buffer));
+    return Arrays.copyOfRange(buffer.array(), buffer.start(), buffer.end());
   }
 }

@@ -40,6 +40,9 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
   /** The same while the replies of all clients take much memory. */
   private static final int SCARCE_HIGH_WATER_BYTES = 256 << 10;
 
+  /** The start of a reply that holds any error code. */
+  private static final int ERROR_CODE_BYTES = 32;
+
   /** The state of the client's side of the connection. */
   private enum Input {
     OPEN,
@@ -592,6 +595,7 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
         client,
         gaps.changes(),
         results -> {
+          CatalogReplies.report(results, writers, executor, client);
           if (!hasEnded()) {
             long before = replies.endPosition();
             gaps.fill(silenced ? List.of() : results, writers, client.protocol);
@@ -748,6 +752,8 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
     if (!deferred.tryComplete(writer, expired)) {
       return false;
     }
+    executor.answeredLater(
+        client, 0, () -> copyOutput(start, (int) Math.min(outputEnd() - start, ERROR_CODE_BYTES)));
     if (client.silencesReply()) {
       writer.rewind(mark);
     }

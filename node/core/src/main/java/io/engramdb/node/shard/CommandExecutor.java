@@ -17,6 +17,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
 import io.engramdb.node.command.DeferredReply;
 import io.engramdb.node.command.EffectRecorder;
+import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.command.OnceRequest;
 import io.engramdb.node.command.ReceiptWriter;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -483,7 +485,13 @@ public final class CommandExecutor implements TransactionPort {
   public void waitFailed(ClientState client, CommandError error) {
     if (client.lastCommand != null) {
       listener.waitFailed(client.lastCommand, error);
+      answeredLater(client, 0, () -> EncodedReply.error(error));
     }
+  }
+
+  /** See {@link ExecutionListener#answeredLater}. */
+  public void answeredLater(ClientState client, int index, Supplier<byte[]> replyStart) {
+    listener.answeredLater(client, index, replyStart);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Hears of each command, for statistics and the slow log. */
@@ -32,6 +33,14 @@ public interface ExecutionListener {
 
   /** A request has spent this time in a transaction across shards, or waiting for one. */
   default void awaitedTransaction(CommandSpec spec, Args args, ClientState client, long nanos) {}
+
+  /**
+   * A command that had {@link #executed} without a reply has got one.
+   *
+   * @param index its place among the request's catalog calls, or 0 for a deferred reply
+   * @param replyStart returns the first bytes of the encoded reply, during this call
+   */
+  default void answeredLater(ClientState client, int index, Supplier<byte[]> replyStart) {}
 
   /** A blocked command reached its timeout. */
   default void timedOut(CommandSpec spec) {}

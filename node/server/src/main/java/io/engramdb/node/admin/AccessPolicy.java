@@ -10,6 +10,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.security.AclCheck;
 import io.engramdb.node.security.AclLog;
 import io.engramdb.node.security.AllowList;
+import io.engramdb.node.security.AuditTrail;
 import io.engramdb.node.security.PasswordHash;
 import io.engramdb.node.security.User;
 import io.engramdb.node.security.UserRegistry;
@@ -39,6 +40,10 @@ public final class AccessPolicy {
 
   static boolean requiresTls(Configuration configuration) {
     return configuration.number("tls-port") != 0 || configuration.flag("tls-cluster");
+  }
+
+  AuditTrail audit() {
+    return users.audit();
   }
 
   boolean hasPassword() {

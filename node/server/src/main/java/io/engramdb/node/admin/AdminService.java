@@ -194,8 +194,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
   private AdminBackend authorized(Permission permission) {
     AdminBackend member = backend.get();
-    member.authorize(Objects.requireNonNull(CallerInterceptor.CALLER.get()), permission);
+    currentCall().authorize(member, permission);
     return member;
+  }
+
+  private static AuditedCall currentCall() {
+    return Objects.requireNonNull(CallerInterceptor.CALL.get());
   }
 
   private ShardAdmin shard(Permission permission) {
@@ -216,11 +220,14 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   private static void respond(StreamObserver<?> reply, Runnable handler) {
     try {
       handler.run();
+      currentCall().succeeded();
       reply.onCompleted();
     } catch (AdminException e) {
+      currentCall().failed(e.reason());
       reply.onError(GrpcErrors.encode(e));
     } catch (RuntimeException e) {
       LOG.error("An admin call failed", e);
+      currentCall().failed(Reason.REASON_UNSPECIFIED);
       reply.onError(
           GrpcErrors.encode(new AdminException(Reason.REASON_UNSPECIFIED, "internal error", e)));
     }

@@ -24,7 +24,7 @@ import javax.net.ssl.SSLSession;
 /** Extracts the credentials of a call: HTTP Basic authorization and the client certificate. */
 final class CallerInterceptor implements ServerInterceptor {
 
-  static final Context.Key<Caller> CALLER = Context.key("caller");
+  static final Context.Key<AuditedCall> CALL = Context.key("call");
 
   private final boolean trustsNetwork;
 
@@ -55,8 +55,12 @@ final class CallerInterceptor implements ServerInterceptor {
       call.close(refusal.getStatus(), refusal.getTrailers());
       return new ServerCall.Listener<>() {};
     }
+    String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
     return Contexts.interceptCall(
-        Context.current().withValue(CALLER, caller.build()), call, headers, next);
+        Context.current().withValue(CALL, new AuditedCall(caller.build(), method)),
+        call,
+        headers,
+        next);
   }
 
   private static boolean parse(String authorization, Caller.Builder caller) {

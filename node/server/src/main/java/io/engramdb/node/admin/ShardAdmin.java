@@ -75,10 +75,14 @@ public record ShardAdmin(
   public void received(String from, byte[] bytes) {
     PeerMessage request = peers.received(from, bytes);
     if (request != null && request.hasAuthorize()) {
+      AuditedCall call = new AuditedCall(request.getAuthorize(), "VoterAccess");
+      call.recordIn(access.audit());
       try {
         access.authorize(request.getAuthorize(), Permission.STATUS);
+        call.succeeded();
         peers.reply(from, request, PeerMessage.Reply.newBuilder());
       } catch (AdminException refusal) {
+        call.failed(refusal.reason());
         peers.fail(from, request, refusal);
       }
     }

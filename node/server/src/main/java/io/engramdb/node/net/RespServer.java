@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -83,6 +84,7 @@ public final class RespServer {
   private final IoThreads ioThreads;
   private final ManagerReserve reserve = new ManagerReserve();
   private BiPredicate<ClientState, Channel> certificateLogin = (_, _) -> false;
+  private BiConsumer<String, String> rejectionListener = (_, _) -> {};
   private volatile ConnectionLimits limits;
   private volatile Predicate<InetAddress> allowed = _ -> true;
 
@@ -241,6 +243,10 @@ public final class RespServer {
       return false;
     }
     parts.metrics().connectionsRejected++;
+    if (reason != TOO_MANY) {
+      rejectionListener.accept(
+          SocketAddresses.remote(channel), reason == PROTECTED ? "protected-mode" : "allow-list");
+    }
     // A client that speaks TLS could not read the text, and a handshake is not worth it.
     ByteBuf text = tls ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(reason);
     channel.writeAndFlush(text).addListener(ChannelFutureListener.CLOSE);
@@ -269,6 +275,11 @@ public final class RespServer {
   /** Admits these logins beyond {@code maxclients}; call before the first client connects. */
   public void reserveFor(ManagerReserve.Logins logins) {
     reserve.admit(logins);
+  }
+
+  /** Reports the address and reason of each denied connection; call before the first client. */
+  public void onRejected(BiConsumer<String, String> listener) {
+    rejectionListener = listener;
   }
 
   /** Sets what logs a client in by its certificate; call before the first client connects. */

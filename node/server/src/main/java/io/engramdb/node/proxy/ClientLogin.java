@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ClientLogin {
   final SidecarHost host;
-  Credentials credentials = Credentials.anonymous();
+  Credentials credentials;
 
   /** 0 until a primary has issued it. */
   long clientId;
@@ -26,13 +26,15 @@ final class ClientLogin {
   ClientLogin(SidecarHost host, ClientState state) {
     this.host = host;
     this.state = state;
+    credentials = Credentials.anonymous(state.address);
   }
 
   /** Drops what belongs to the previous user, after the client's settings have changed. */
   void followState() {
     String user = state.authenticated ? requireNonNull(state.user) : "";
     if (!user.equals(credentials.user())) {
-      credentials = new Credentials(credentials.secret(), user, Bytes.EMPTY, Bytes.EMPTY);
+      credentials =
+          new Credentials(credentials.secret(), user, Bytes.EMPTY, Bytes.EMPTY, state.address);
       limitsKeys = true;
     }
   }

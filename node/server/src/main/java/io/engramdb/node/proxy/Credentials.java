@@ -14,23 +14,34 @@ import org.jspecify.annotations.Nullable;
  *
  * @param secret random for each client; every node derives the same client id from it
  * @param user empty before a login
+ * @param address of the client, for the audit trail; optional on the wire
  */
 @NullMarked
-record Credentials(Bytes secret, String user, Bytes ticket, Bytes password) {
+record Credentials(Bytes secret, String user, Bytes ticket, Bytes password, String address) {
   static final int WORDS = 4;
 
   private static final int MIN_SECRET_BYTES = 16;
 
   static Credentials anonymous() {
-    return new Credentials(Bytes.utf8(UUID.randomUUID().toString()), "", Bytes.EMPTY, Bytes.EMPTY);
+    return anonymous("");
+  }
+
+  static Credentials anonymous(String address) {
+    Bytes secret = Bytes.utf8(UUID.randomUUID().toString());
+    return new Credentials(secret, "", Bytes.EMPTY, Bytes.EMPTY, address);
   }
 
   /** Returns null unless a control ends with credentials at that index. */
   static @Nullable Credentials parse(Args control, int at) {
-    return control.count() != at + WORDS || control.length(at) < MIN_SECRET_BYTES
+    boolean hasAddress = control.count() == at + WORDS + 1;
+    return (control.count() != at + WORDS && !hasAddress) || control.length(at) < MIN_SECRET_BYTES
         ? null
         : new Credentials(
-            control.bytes(at), control.text(at + 1), control.bytes(at + 2), control.bytes(at + 3));
+            control.bytes(at),
+            control.text(at + 1),
+            control.bytes(at + 2),
+            control.bytes(at + 3),
+            hasAddress ? control.briefToZero(at + WORDS) : "");
   }
 
   /** Returns the credentials after a request, or null if that is no AUTH or HELLO with a login. */
@@ -57,17 +68,19 @@ record Credentials(Bytes secret, String user, Bytes ticket, Bytes password) {
         secret,
         name,
         name.equals(user) ? ticket : Bytes.EMPTY,
-        fits ? request.bytes(word) : Bytes.EMPTY);
+        fits ? request.bytes(word) : Bytes.EMPTY,
+        address);
   }
 
   Credentials withTicket(Bytes newTicket) {
-    return new Credentials(secret, user, newTicket, password);
+    return new Credentials(secret, user, newTicket, password, address);
   }
 
   /** Returns a control with these arguments, followed by the credentials. */
   Args appendTo(Control control, byte[]... arguments) {
     Stream<byte[]> own =
-        Stream.of(secret.array(), Words.of(user), ticket.array(), password.array());
+        Stream.of(
+            secret.array(), Words.of(user), ticket.array(), password.array(), Words.of(address));
     return control.with(Stream.concat(Stream.of(arguments), own).toArray(byte[][]::new));
   }
 

@@ -70,6 +70,7 @@ final class LinkGuard {
 
   /** Logs the new session in. */
   void opened(ClientState session) {
+    session.forwardedFor = client.forwardedFor;
     client = session;
     offered = null;
     if (proof != null) {

@@ -98,6 +98,7 @@ public final class UntrustedLinks implements Relay.Handshake {
       return false;
     }
     Credentials credentials = Credentials.parse(request, Control.FIRST + (opens ? 2 : 1));
+    peer.forwardedFor = credentials == null ? "" : credentials.address();
     if (credentials == null || request.longOr(Control.FIRST, 0) != Control.VERSION) {
       refuse(connection, "this node speaks version " + Control.VERSION + " of the link protocol");
     } else if (!opens && !views.isCurrent()) {
@@ -175,6 +176,7 @@ public final class UntrustedLinks implements Relay.Handshake {
             : tickets.verify(credentials.ticket().array(), idOf(credentials), user, wallMs());
     shard.beginTurn();
     if (user != null && login != null && login.expiresMs() > shard.nowMs()) {
+      users.audit().loggedIn(peer, user.name(), "ticket");
       return new Proof(user, login);
     }
     byte[] password = credentials.password().array();
@@ -182,9 +184,13 @@ public final class UntrustedLinks implements Relay.Handshake {
     if (user == null) {
       if (password.length > 0) {
         users.log().add(Verdict.AUTH, AclLog.Context.TOP_LEVEL, "AUTH", credentials.user(), peer);
+        users.auditLogin(peer, credentials.user(), /* accepted= */ false);
+      } else if (credentials.ticket().length() > 0) {
+        users.audit().loginRefused(peer, credentials.user(), "ticket", "wrong-ticket");
       }
       return null;
     }
+    users.auditLogin(peer, user.name(), /* accepted= */ true);
     boolean byToken = users.tokens().appliesTo(user);
     return new Proof(
         user,

@@ -8,6 +8,7 @@ import io.engramdb.node.config.MemberSetting;
 import io.engramdb.node.durability.ReadBarriers;
 import io.engramdb.node.peer.NodeAddresses;
 import io.engramdb.node.security.AllowList;
+import io.engramdb.node.security.AuditTrail;
 import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.ReplicaReads;
 import io.engramdb.node.shard.Shard;
@@ -70,6 +71,12 @@ final class AccessAssembly {
         .follow(configure, "iam-cluster-name", "iam-users", "iam-access-keys", "iam-login-keys");
     ConfiguredManagement.follow(context.scope(), users.settings());
     context.scope().followFlag("sentinel-auth", on -> users.settings().sentinelAuth = on);
+  }
+
+  static void configureAudit(ShardContext context, AuditTrail trail) {
+    context.scope().followFlag("audit-log", trail::setEnabled);
+    context.tasks().add(() -> trail.poll(System.nanoTime()));
+    context.stopTasks().add(trail::stop);
   }
 
   static void configureDurability(ShardContext context, Shard shard, UserRegistry users) {

@@ -34,6 +34,7 @@ record ClientAssembly(
         new SessionRegistry(
             shard, context.scheduler(), new RespWriters(), AccessAssembly.greeting(context, users));
     AccessAssembly.configureLogins(context, shard, users);
+    AccessAssembly.configureAudit(context, users.audit());
     AccessAssembly.configureDurability(context, shard, users);
     context.metrics().sources().add(sessions.asyncMetrics());
     sessions.serveReplicaReads(AccessAssembly.replicaReads(context, shard, peers.barriers()));
@@ -83,6 +84,7 @@ record ClientAssembly(
                 context.budget()),
             ClientPorts.limits(context.configuration(), context.budget()));
     server.reserveFor(new ReservedLogins(users));
+    server.onRejected(users.audit()::connectionRefused);
     server.logInBy(new CertificateLogin(context.configuration(), users));
     return server;
   }

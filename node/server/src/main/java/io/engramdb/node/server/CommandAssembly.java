@@ -74,8 +74,11 @@ record CommandAssembly(
     // ACL rules name commands, so they cannot be parsed earlier.
     users.speakOf(table);
     ConfiguredUsers.read(context.scope(), users);
+    CommandAudit audit =
+        new CommandAudit(users.audit(), shard.executor()::outcome, clients.scripts()::isRunning);
     MeasuredExecution listener =
-        new MeasuredExecution(context.metrics(), shard::nowMs, clients.hub(), clients.scripts());
+        new MeasuredExecution(
+            context.metrics(), shard::nowMs, clients.hub(), clients.scripts(), audit);
     Transactions transactions =
         cluster ? TransactionAssembly.install(context, storage, peers, clients, status) : null;
     List<AdmissionCheck> checks = checks(context, storage, clients, status, transactions);

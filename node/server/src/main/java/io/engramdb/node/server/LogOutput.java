@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * system property {@code logback.configurationFile} takes its place. In Java rather than in a file
  * of XML because reading one is a sixth of what a server does at its start.
  *
- * <p>Servers write plain text to the standard output, unless {@code logfile} names a file. The
- * command line (property {@code engram.tool}) says what it has to say itself, so only errors of
- * libraries appear, on the standard error.
+ * <p>Servers write to the standard output, unless {@code logfile} names a file. The command line
+ * (property {@code engram.tool}) says what it has to say itself, so only errors of libraries
+ * appear, on the standard error.
  */
 public final class LogOutput extends ContextAwareBase implements Configurator {
   /** Events that may wait for the console: from 80 percent on, those below WARN are dropped. */
@@ -73,6 +73,7 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
    */
   static void follow(Configuration configuration) throws IOException {
     LogLevel.follow(configuration);
+    LogFormat.follow(configuration);
     if (configuration.flag("daemonize")) {
       // Before messages go to a file: whoever waits for the prompt has to see it.
       LoggerFactory.getLogger(LogOutput.class)

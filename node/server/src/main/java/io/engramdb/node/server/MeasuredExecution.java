@@ -12,6 +12,7 @@ import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.shard.ExecutionListener;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Counts every command of a shard. Shard thread only. */
@@ -20,12 +21,19 @@ final class MeasuredExecution implements ExecutionListener {
   private final LongSupplier nowMs;
   private final MessageHub hub;
   private final ScriptHost scripts;
+  private final CommandAudit audit;
 
   /**
    * @param nowMs shard time, Unix milliseconds
    * @param scripts tells whether a script runs, and of each one that begins
    */
-  MeasuredExecution(ShardMetrics metrics, LongSupplier nowMs, MessageHub hub, ScriptHost scripts) {
+  MeasuredExecution(
+      ShardMetrics metrics,
+      LongSupplier nowMs,
+      MessageHub hub,
+      ScriptHost scripts,
+      CommandAudit audit) {
+    this.audit = audit;
     this.scripts = scripts;
     scripts.announce(this::scriptBegins);
     this.metrics = metrics;
@@ -46,6 +54,12 @@ final class MeasuredExecution implements ExecutionListener {
     if (error != null && !error.isCounted()) {
       metrics.errors().count(error.code());
     }
+    audit.executed(spec, args, client, error);
+  }
+
+  @Override
+  public void answeredLater(ClientState client, int index, Supplier<byte[]> replyStart) {
+    audit.answeredLater(client, index, replyStart);
   }
 
   @Override

@@ -54,6 +54,7 @@ final class MemberLog {
       name = configuration.text("node-name");
     }
     configuration.followText("loglevel", word -> level = LogLevel.of(word));
+    LogFormat.follow(configuration);
     String configured = configuration.text("logfile");
     if (!configured.isEmpty()) {
       LogOutput.checkWritable(Path.of(configured));

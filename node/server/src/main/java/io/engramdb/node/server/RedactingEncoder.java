@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.engramdb.node.base.LogRedaction;
 import org.jspecify.annotations.NullMarked;
 
-/** Keeps keys and values out of the log of a process that encrypts its data. */
+/** Applies the {@link LogFormat}, and hides keys and values if the process encrypts its data. */
 @NullMarked
 final class RedactingEncoder extends PatternLayoutEncoder {
   private static volatile boolean enabled;
@@ -19,7 +19,14 @@ final class RedactingEncoder extends PatternLayoutEncoder {
 
   @Override
   public byte[] encode(ILoggingEvent event) {
-    byte[] text = super.encode(event);
-    return enabled ? LogRedaction.apply(new String(text, ISO_8859_1)).getBytes(ISO_8859_1) : text;
+    if (LogFormat.isJson()) {
+      return LogFormat.toJson(event, text -> enabled ? LogRedaction.apply(text) : text);
+    }
+    byte[] line = super.encode(event);
+    if (enabled) {
+      line = LogRedaction.apply(new String(line, ISO_8859_1)).getBytes(ISO_8859_1);
+    }
+    // After the redaction, so that a quote in a user name cannot hide the fields that follow.
+    return LogFormat.withFields(line, event);
   }
 }

@@ -3,6 +3,7 @@ package io.engramdb.node.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.server.LogFormat;
 import io.engramdb.node.server.SidecarRuntime;
 import io.engramdb.node.server.SidecarSettings;
 import java.nio.file.Files;
@@ -72,6 +73,12 @@ final class EndpointCommand implements Callable<Integer> {
       description = "where that port listens (default: 127.0.0.1)")
   String metricsBind = "127.0.0.1";
 
+  @Option(
+      names = "--log-format",
+      paramLabel = "FORMAT",
+      description = "legacy for text, or json (default: legacy)")
+  String logFormat = "legacy";
+
   @Option(names = "--tls", description = "connect to the nodes with TLS")
   boolean tls;
 
@@ -104,6 +111,8 @@ final class EndpointCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    require(List.of("legacy", "json").contains(logFormat), "--log-format must be legacy or json");
+    LogFormat.use(logFormat);
     return SidecarRuntime.run(settings());
   }
 

@@ -3,6 +3,7 @@ package io.engramdb.node.search.definitions;
 import static io.engramdb.node.command.CommandFlag.CHANGES_CATALOG;
 import static io.engramdb.node.command.CommandFlag.DENYOOM;
 import static io.engramdb.node.command.CommandFlag.FROM_SOURCE;
+import static io.engramdb.node.command.CommandFlag.NAMES_SUBJECT;
 import static io.engramdb.node.command.CommandFlag.NOSCRIPT;
 
 import io.engramdb.node.base.Bytes;
@@ -63,7 +64,7 @@ public final class DefinitionCommands implements CommandFamily {
     return table
         .other(name, SINCE, arity, handler)
         .logged()
-        .flags(CHANGES_CATALOG, FROM_SOURCE, NOSCRIPT)
+        .flags(CHANGES_CATALOG, FROM_SOURCE, NOSCRIPT, NAMES_SUBJECT)
         .categories(AclCategory.WRITE);
   }
 
