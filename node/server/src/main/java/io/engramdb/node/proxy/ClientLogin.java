@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ClientLogin {
   final SidecarHost host;
-  Credentials credentials = Credentials.anonymous();
+  Credentials credentials;
 
   /** 0 until a primary has issued it. */
   long clientId;
@@ -26,6 +26,7 @@ final class ClientLogin {
   ClientLogin(SidecarHost host, ClientState state) {
     this.host = host;
     this.state = state;
+    credentials = Credentials.anonymous(state.address);
   }
 
   /** Returns the same user and password under another id, for which the ticket does not hold. */
@@ -41,7 +42,8 @@ final class ClientLogin {
   void followState() {
     String user = state.authenticated ? requireNonNull(state.user) : "";
     if (!user.equals(credentials.user())) {
-      credentials = new Credentials(credentials.secret(), user, Bytes.EMPTY, Bytes.EMPTY);
+      credentials =
+          new Credentials(credentials.secret(), user, Bytes.EMPTY, Bytes.EMPTY, state.address);
       limitsKeys = true;
     }
   }
