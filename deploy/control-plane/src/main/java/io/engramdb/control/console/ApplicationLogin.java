@@ -26,11 +26,13 @@ record ApplicationLogin(ClusterNodes nodes, ConsoleUser user) {
   }
 
   NodeConnection connect(ClusterAccess.Node node, int port) throws IOException {
-    try {
-      return logIn(node, port);
-    } catch (RespClient.ErrorReply refused) {
-      if (!refused.code().equals("WRONGPASS")) {
-        throw refused;
+    if (!lacksUser(node)) {
+      try {
+        return logIn(node, port);
+      } catch (RespClient.ErrorReply refused) {
+        if (!refused.code().equals("WRONGPASS")) {
+          throw refused;
+        }
       }
     }
     IOException incomplete = defineUser(node);
@@ -41,8 +43,18 @@ record ApplicationLogin(ClusterNodes nodes, ConsoleUser user) {
     }
   }
 
+  /** Asks as the manager, because a failed login would appear in ACL LOG. */
+  private boolean lacksUser(ClusterAccess.Node node) {
+    try (NodeConnection manager = nodes.connectToPrimary(node.shard())) {
+      return manager.call("ACL", "GETUSER", ConsoleUser.NAME).kind() == Reply.Kind.NIL;
+    } catch (IOException busy) {
+      return false;
+    }
+  }
+
   private NodeConnection logIn(ClusterAccess.Node node, int port) throws IOException {
-    return new NodeConnection(node, user.login().at(node.host(), port), TIMEOUT_MS);
+    return new NodeConnection(node, user.login().at(node.host(), port), TIMEOUT_MS)
+        .select(nodes.database());
   }
 
   /** Returns a failure. While a shard is down, the others still get the user. */

@@ -1,6 +1,7 @@
 package io.engramdb.control.console;
 
 import io.engramdb.control.cluster.ClusterAccess;
+import io.engramdb.node.base.DatabaseSlots;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.cluster.SlotHash;
 import java.io.IOException;
@@ -9,7 +10,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Gatherers;
 
-/** Connects to the data nodes of one cluster. */
+/** Connects to the data nodes of one cluster, in one of its databases. */
 final class ClusterNodes {
   /** The combined results of the nodes that answered, and the names of the others. */
   record Survey<T>(List<T> results, List<String> unreachable) {}
@@ -21,9 +22,24 @@ final class ClusterNodes {
   private static final int PARALLELISM = 16;
 
   private final ClusterAccess access;
+  private final int database;
 
   ClusterNodes(ClusterAccess access) {
+    this(access, 0);
+  }
+
+  ClusterNodes(ClusterAccess access, int database) {
     this.access = access;
+    this.database = database;
+  }
+
+  int database() {
+    return database;
+  }
+
+  /** Returns the shards that hold the database's keys. */
+  NavigableSet<String> shardsOfDatabase() throws IOException {
+    return database == 0 ? shards() : new TreeSet<>(List.of(owner(DatabaseSlots.of(database))));
   }
 
   NavigableSet<String> shards() {
@@ -32,7 +48,10 @@ final class ClusterNodes {
 
   /** Returns the shard that owned the key's slot when the cluster was last observed. */
   String shardOf(byte[] key) throws IOException {
-    int slot = SlotHash.slotOf(key, 0, key.length);
+    return owner(database == 0 ? SlotHash.slotOf(key, 0, key.length) : DatabaseSlots.of(database));
+  }
+
+  private String owner(int slot) throws IOException {
     for (ClusterAccess.Node node : access.nodes()) {
       if (SlotSet.parseOrNone(node.slots()).contains(slot)) {
         return node.shard();
@@ -45,7 +64,7 @@ final class ClusterNodes {
   }
 
   NodeConnection connectToPrimary(String shard) throws IOException {
-    return new NodeConnection(access, primary(shard));
+    return new NodeConnection(access, primary(shard)).select(database);
   }
 
   ClusterAccess.Node anyPrimary() throws IOException {

@@ -54,7 +54,10 @@ final class CommandRun implements DataChange {
     ClusterNodes nodes = request.nodes();
     String shard = request.body().has("Shard") ? request.body().text("Shard") : null;
     require(shard == null || nodes.shards().contains(shard), "The cluster has no such shard.");
-    ClusterAccess.Node first = shard == null ? nodes.anyPrimary() : nodes.primary(shard);
+    ClusterAccess.Node first =
+        shard == null && nodes.database() == 0
+            ? nodes.anyPrimary()
+            : nodes.primary(shard == null ? nodes.shardsOfDatabase().first() : shard);
     try (NodeConnection connection = application.connect(first)) {
       for (TypedCommand command : commands) {
         identify(connection, command);

@@ -9,6 +9,8 @@ import java.util.Locale;
 
 /** The JSON body of a request that the console handles itself. */
 record ConsoleRequest(JsonNode json) {
+  private static final int MAX_DATABASE = 16_383;
+
   static ConsoleRequest parse(byte[] body) {
     try {
       return new ConsoleRequest(Json.MAPPER.readTree(body));
@@ -35,6 +37,10 @@ record ConsoleRequest(JsonNode json) {
               Locale.ROOT, "%s must be a whole number from %d to %d.", member, least, greatest));
     }
     return number.asLong();
+  }
+
+  int database() {
+    return (int) number("Database", 0, MAX_DATABASE, 0);
   }
 
   String text(String member) {

@@ -89,6 +89,9 @@ final class DataActions {
             request -> {
               DataChange change = preparation.handle(request);
               details.putAll(change.details());
+              if (body.database() != 0) {
+                details.put("Database", body.database());
+              }
               api.audit(caller, name, cluster, details, "started");
               Object response = apply(change);
               api.audit(caller, name, cluster, details, change.outcome());
@@ -126,7 +129,7 @@ final class DataActions {
     ClusterHandle handle = locator.handles().of(cluster);
     ApplicationLogin application =
         new ApplicationLogin(
-            new ClusterNodes(locator.locate(cluster.name())),
+            new ClusterNodes(locator.locate(cluster.name()), body.database()),
             ConsoleUser.of(cluster, handle.driver().login()));
     if (!permits.tryAcquire()) {
       throw new ApiException(503, "Busy", "Too many requests are running. Try again.");

@@ -72,6 +72,7 @@ final class KeyArchive {
       return Map.of();
     }
     byte[] key = request.body().base64("Key");
+    int database = request.nodes().database();
     long seconds = request.body().number("Seconds", 1, MAX_TIME / 1000, MAX_TIME / 1000);
     // A token fixes the period, and counts the changes that have not been listed yet.
     String token = request.body().nextToken("\\d{1,15}:\\d{1,15}:\\d{1,15}", "");
@@ -80,12 +81,13 @@ final class KeyArchive {
         request,
         archive -> {
           if (token.isEmpty()) {
-            return page(archive, recent(archive, seconds), key, Long.MAX_VALUE, current);
+            return page(archive, recent(archive, seconds), database, key, Long.MAX_VALUE, current);
           }
           List<Long> numbers = List.of(token.split(":", -1)).stream().map(Long::valueOf).toList();
           return page(
               archive,
               archive.period(numbers.get(0), numbers.get(1)).widest(),
+              database,
               key,
               numbers.get(2),
               false);
@@ -113,14 +115,19 @@ final class KeyArchive {
 
   /** Returns the newest of the period's first {@code limit} changes. */
   private static History page(
-      ClusterArchive archive, ClusterArchive.Period period, byte[] key, long limit, boolean current)
+      ClusterArchive archive,
+      ClusterArchive.Period period,
+      int database,
+      byte[] key,
+      long limit,
+      boolean current)
       throws IOException {
     Deque<Change> newest = new ArrayDeque<>();
     long[] count = {0};
     KeyHistory.read(
         archive,
         period,
-        0,
+        database,
         key,
         change -> {
           if (count[0] < limit) {
@@ -158,7 +165,7 @@ final class KeyArchive {
         request,
         archive -> {
           PastRows rows = new PastRows();
-          PastValue value = valueAt(archive, timeMs, key);
+          PastValue value = valueAt(archive, timeMs, request.nodes().database(), key);
           if (value != null) {
             rows.collect(value);
           }
@@ -174,7 +181,7 @@ final class KeyArchive {
         read(
             request,
             archive -> {
-              PastValue value = valueAt(archive, timeMs, key);
+              PastValue value = valueAt(archive, timeMs, request.nodes().database(), key);
               if (value == null) {
                 throw new ApiException(404, "KeyNotFound", "The key did not exist at that time.");
               }
@@ -218,9 +225,9 @@ final class KeyArchive {
     return request.body().number("TimeMillis", 0, MAX_TIME, 0);
   }
 
-  private static @Nullable PastValue valueAt(ClusterArchive archive, long timeMs, byte[] key)
-      throws IOException {
-    return PastValue.read(archive, archive.moment(timeMs), 0, key, MAX_REPLAY_BYTES);
+  private static @Nullable PastValue valueAt(
+      ClusterArchive archive, long timeMs, int database, byte[] key) throws IOException {
+    return PastValue.read(archive, archive.moment(timeMs), database, key, MAX_REPLAY_BYTES);
   }
 
   private <T> T read(DataRequest request, Reading<T> reading) {

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the keys that match a pattern, shard by shard, with bounded work for each page. */
@@ -29,10 +31,15 @@ final class KeyScanner {
    * A page.
    *
    * @param examined about how many keys were compared with the pattern
-   * @param total the keys of the cluster; only on a first page, and if all shards answer
+   * @param total the keys of the database; only on a first page, and if all shards answer
+   * @param databases the number of keys in each database that has some; only on a first page
    */
   record Page(
-      List<KeySummary> keys, long examined, @Nullable Long total, @Nullable String nextToken) {}
+      List<KeySummary> keys,
+      long examined,
+      @Nullable Long total,
+      Map<Integer, Long> databases,
+      @Nullable String nextToken) {}
 
   private final byte[] pattern;
   private final @Nullable String type;
@@ -61,29 +68,37 @@ final class KeyScanner {
     String[] position = request.nextToken("\\d+:\\d{1,20}", ":0").split(":", 2);
     KeyScanner scanner = new KeyScanner(request);
     String nextToken = scanner.scanFrom(nodes, position[0], position[1]);
+    Map<Integer, Long> databases = new TreeMap<>();
+    boolean counted = !request.has("NextToken") && countKeys(nodes, databases);
     return new Page(
         scanner.keys,
         (long) scanner.scans * scanner.scanCount,
-        request.has("NextToken") ? null : total(nodes),
+        counted ? databases.getOrDefault(nodes.database(), 0L) : null,
+        databases,
         nextToken);
   }
 
-  private static @Nullable Long total(ClusterNodes nodes) {
-    long total = 0;
+  /** Adds up the keys by database, and returns whether all shards have answered. */
+  private static boolean countKeys(ClusterNodes nodes, Map<Integer, Long> databases) {
+    boolean complete = true;
     for (String shard : nodes.shards()) {
       try (NodeConnection primary = nodes.connectToPrimary(shard)) {
-        total += primary.call("DBSIZE").number();
+        // A line is db1:keys=5,expires=0,avg_ttl=0.
+        for (Map.Entry<String, String> line : primary.info("keyspace").entrySet()) {
+          long keys = Long.parseLong(line.getValue().split("[=,]", -1)[1]);
+          databases.merge(Integer.valueOf(line.getKey().substring(2)), keys, Long::sum);
+        }
       } catch (IOException unavailable) {
-        return null;
+        complete = false;
       }
     }
-    return total;
+    return complete;
   }
 
   /** Returns the token of the next page. */
   private @Nullable String scanFrom(ClusterNodes nodes, String firstShard, String firstCursor)
       throws IOException {
-    for (String shard : nodes.shards().tailSet(firstShard)) {
+    for (String shard : nodes.shardsOfDatabase().tailSet(firstShard)) {
       String cursor = shard.equals(firstShard) ? firstCursor : "0";
       try (NodeConnection primary = nodes.connectToPrimary(shard)) {
         do {

@@ -59,6 +59,27 @@ final class NodeConnection implements AutoCloseable {
     return node;
   }
 
+  /** Switches a new connection to a database, or closes it and fails. */
+  NodeConnection select(int database) throws IOException {
+    if (database == 0) {
+      return this;
+    }
+    try {
+      send("CLIENT", "CAPA", "databases");
+      send("SELECT", database);
+      // Only cluster mode needs the capability, and SELECT explains why it is refused there.
+      receive(new ReplyReader(0, MAX_STRING_BYTES, MAX_RETAINED_BYTES));
+      receive();
+      return this;
+    } catch (Refusal e) {
+      close();
+      throw ApiException.invalid("Database " + database + " is not available: " + e.getMessage());
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
   MemberStatus status() throws IOException {
     return RespStatus.ask(client);
   }

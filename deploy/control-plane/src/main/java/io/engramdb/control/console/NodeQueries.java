@@ -47,7 +47,8 @@ final class NodeQueries {
 
   Object call(Caller caller, String action, byte[] body) {
     ConsoleRequest request = ConsoleRequest.parse(body);
-    ClusterNodes nodes = new ClusterNodes(locator.locate(request.text("ClusterName")));
+    ClusterNodes nodes =
+        new ClusterNodes(locator.locate(request.text("ClusterName")), request.database());
     if (!permits.tryAcquire()) {
       throw new ApiException(503, "Busy", "Too many queries are running. Try again.");
     }

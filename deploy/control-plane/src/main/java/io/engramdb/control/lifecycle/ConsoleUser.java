@@ -10,7 +10,7 @@ import java.util.List;
  * nodes restrict it like any application. The console defines it on first use.
  */
 public record ConsoleUser(ServerAddress login) {
-  static final String NAME = "engram_console";
+  public static final String NAME = "engram_console";
 
   /** Derives the password from two secrets that the control plane already keeps. */
   public static ConsoleUser of(Cluster cluster, ServerAddress manager) {

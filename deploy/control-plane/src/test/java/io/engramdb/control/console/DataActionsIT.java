@@ -331,6 +331,43 @@ class DataActionsIT {
   }
 
   @Test
+  void reachesAFurtherDatabaseOnItsShard() throws Exception {
+    // The slot of database 1 is on the shard of {a}.
+    String key = base64("mail{b}");
+    call("RunCommands", "Database", 1, "Commands", "SET mail{b} job");
+    call("RunCommands", "Database", 2, "Shard", "0002", "Commands", "MSET x{a} 1 y{b} 2");
+    JsonNode first = call("ScanKeys", "Pattern", "mail*");
+    assertEquals(0, first.path("Keys").size());
+    assertEquals(1, first.at("/Databases/1").asInt());
+    assertEquals(2, first.at("/Databases/2").asInt());
+    JsonNode queue = call("ScanKeys", "Database", 1, "Pattern", "*");
+    assertEquals(List.of("mail{b}"), texts(queue.findValues("Name")));
+    assertEquals(1, queue.path("Total").asInt());
+    assertEquals("job", text(call("ReadKey", "Database", 1, "Key", key).at("/Rows/0/0")));
+
+    call("EditKey", "Database", 1, "Key", key, "Type", "string", "Operation", "delete");
+    JsonNode entry = console.call("DescribeAuditLog", Map.of()).at("/Entries/0");
+    assertEquals(1, entry.at("/Request/Database").asInt());
+    JsonNode deletion = call("DescribeKeyHistory", "Database", 1, "Key", key).at("/Changes/0");
+    long before = deletion.path("TimeMillis").asLong() - 1;
+    call("RestoreKey", "Database", 1, "Key", key, "TimeMillis", before);
+    call("RenameKey", "Database", 1, "Key", key, "NewKey", base64("mail{a}"));
+    assertEquals("job", text(call("ReadValue", "Database", 1, "Key", base64("mail{a}"))));
+    assertEquals(0, redis.exists("mail{a}", "mail{b}"));
+    assertRefused(400, "Database 16 is not available", "ScanKeys", "Database", 16, "Pattern", "*");
+  }
+
+  @Test
+  void definesItsUserWithoutAFailedLogin() throws Exception {
+    try (Jedis manager = plane.manager("shop")) {
+      manager.aclDelUser("engram_console");
+      manager.aclLogReset();
+      assertEquals(List.of("engram_console"), replies(run("ACL WHOAMI")));
+      assertEquals(List.of(), manager.aclLog());
+    }
+  }
+
+  @Test
   void describesAndQueriesIndexes() throws Exception {
     for (int i = 0; i < 30; i++) {
       redis.hset("item:" + i, Map.of("name", "secretword", "price", Integer.toString(i)));
