@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.UnsupportedActions;
 import io.engramdb.control.audit.AuditLog;
+import io.engramdb.control.audit.RefusedCallers;
 import io.engramdb.control.auth.AccessKeyActions;
 import io.engramdb.control.auth.AccessKeys;
 import io.engramdb.control.auth.CredentialsFile;
@@ -70,12 +71,14 @@ public final class ControlPlane implements AutoCloseable {
   private final CredentialsFile credentials;
   private final AuditLog audit;
   private final ActionDispatcher api;
+  private final RefusedCallers refusedCallers;
   private final Outbox outbox;
   private final Events events;
   private final Tags tags;
   private final Uploads uploads;
   private final ClusterHandles handles;
   private final History history;
+  private final DiagnosisActions diagnosis;
   private final ClusterJobs.Services services;
 
   /** Opens the directory. Actions work at once; their operations wait for {@link #start}. */
@@ -97,6 +100,7 @@ public final class ControlPlane implements AutoCloseable {
     credentials = CredentialsFile.open(settings.credentialsFile(), resources, accessKeys);
     audit = new AuditLog(store, clock);
     api = new ActionDispatcher(audit, this::afterWrite);
+    refusedCallers = new RefusedCallers(api, id -> accessKeys.role(id).isPresent(), clock);
     outbox = new Outbox(store, new Topics(settings.snsEndpoint()));
     events = new Events(resources, outbox, clock);
     tags = new Tags(resources, settings.region());
@@ -106,6 +110,7 @@ public final class ControlPlane implements AutoCloseable {
             platform(settings, directory, resources, clock), resources, new CallerText(directory));
     retentionClock = new RetentionClock(store, clock, System::nanoTime);
     history = new History(directory, resources, handles, clock);
+    diagnosis = new DiagnosisActions(resources, handles, clock);
     BackupStores stores =
         new BackupStores(
             requireNonNullElse(settings.backupStore(), "file:" + directory.resolve("backups")),
@@ -195,7 +200,7 @@ public final class ControlPlane implements AutoCloseable {
     ClusterQueries queries = new ClusterQueries(resources, handles, views, nodeTypes);
     queries.register(api);
     history.register(api);
-    new DiagnosisActions(resources, handles, clock).register(api);
+    diagnosis.register(api);
     new MultiRegionActions(resources, memberships, new RegionalOperations(changes, queries), tags)
         .register(api);
   }
@@ -210,6 +215,8 @@ public final class ControlPlane implements AutoCloseable {
         Duration.ofSeconds(1),
         outbox::pendingTopics,
         topic -> () -> outbox.deliver(topic));
+    workers.repeat("first-verdicts", Duration.ofSeconds(1), diagnosis::examineNewClusters);
+    workers.repeat("refused-callers", Duration.ofMinutes(1), refusedCallers::endPeriodIfDue);
     workers.repeat("expire-keys", Duration.ofSeconds(1), accessKeys::deleteExpired);
     workers.repeat(
         "retention",
@@ -240,6 +247,10 @@ public final class ControlPlane implements AutoCloseable {
     return accessKeys;
   }
 
+  public RefusedCallers refusedCallers() {
+    return refusedCallers;
+  }
+
   public ClusterLocator locator() {
     return new ClusterLocator(resources, handles);
   }
@@ -257,6 +268,8 @@ public final class ControlPlane implements AutoCloseable {
     workers.close();
     history.close();
     handles.platform().close();
-    resources.store().close();
+    try (Store _ = resources.store()) {
+      refusedCallers.endPeriod();
+    }
   }
 }

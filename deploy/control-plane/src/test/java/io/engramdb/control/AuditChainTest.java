@@ -11,6 +11,7 @@ import io.engramdb.control.audit.AuditLog;
 import io.engramdb.control.store.Store;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -98,6 +99,14 @@ class AuditChainTest {
     trim(1400);
     assertEquals("", problems());
     assertEquals("unexpected-head 450", problems("--head", pruned));
+  }
+
+  @Test
+  void anEmptiedStoreIsReportedAsALostLog() throws IOException {
+    Files.writeString(directory.resolve("control.db"), "");
+    Cli result = verify();
+    assertEquals(1, result.exitCode());
+    assertTrue(result.err().contains("the audit log is gone"), result::toString);
   }
 
   @Test

@@ -78,6 +78,18 @@ class RefusalsTest {
   }
 
   @Test
+  void wrongSecretIsAudited() {
+    AwsCredentials outdated = AwsBasicCredentials.create(plane.keyId(), "outdated");
+    refused(403, "InvalidSignatureException", plane.request(outdated, "DeleteACL", BODY));
+    JsonNode entry = plane.call("DescribeAuditLog", "{Succeeded:false}").at("/Entries/0");
+    assertEquals(
+        List.of(plane.keyId(), "127.0.0.1", "DeleteACL", "InvalidSignatureException"),
+        Stream.of("AccessKeyId", "Address", "Action", "Outcome")
+            .map(name -> entry.get(name).asText())
+            .toList());
+  }
+
+  @Test
   void bodyOrActionThatWasNotSigned() {
     refused(
         403,

@@ -76,13 +76,17 @@ public final class ActionDispatcher {
     redactions.put(member, redaction);
   }
 
+  public boolean has(String name) {
+    return actions.containsKey(name);
+  }
+
   public JsonNode call(Caller caller, String name, byte[] body) {
     Action<?> action = actions.get(name);
     if (action == null) {
       throw new ApiException("UnknownOperationException", "There is no action " + name + ".");
     }
     if (caller.role() == Role.LOGIN) {
-      // Not audited, so that an application cannot push entries out of the audit log.
+      // The endpoint audits this with merged repeats, so that it cannot push entries out.
       throw ApiException.denied(
           "Access key %s can only log in to clusters and cannot call %s."
               .formatted(caller.accessKeyId(), name));

@@ -74,6 +74,12 @@ public final class SignatureVerifier {
     return parse(headers.canonical("authorization")).group("region");
   }
 
+  /** Returns the key id that a request claims, or an empty text. */
+  public static String claimedKeyId(Headers headers) {
+    Matcher claim = AUTHORIZATION.matcher(headers.canonical("authorization"));
+    return claim.matches() ? claim.group("key") : "";
+  }
+
   private static Matcher parse(String authorization) {
     if (authorization.isEmpty()) {
       throw new ApiException(

@@ -4,6 +4,7 @@ import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Caller;
 import io.engramdb.control.api.Role;
+import io.engramdb.control.audit.RefusedCallers;
 import io.engramdb.control.auth.AccessKeys;
 import io.engramdb.control.http.RequestBodies;
 import io.javalin.http.Context;
@@ -18,28 +19,36 @@ final class ConsoleLogin {
   private final AccessKeys accessKeys;
   private final ActionDispatcher api;
   private final Sessions sessions;
+  private final RefusedCallers refused;
 
-  ConsoleLogin(AccessKeys accessKeys, ActionDispatcher api, Sessions sessions) {
+  ConsoleLogin(
+      AccessKeys accessKeys, ActionDispatcher api, Sessions sessions, RefusedCallers refused) {
     this.accessKeys = accessKeys;
     this.api = api;
     this.sessions = sessions;
+    this.refused = refused;
   }
 
   SignedIn signIn(Context context) throws IOException {
     ConsoleRequest request = ConsoleRequest.parse(RequestBodies.read(context));
     String id = request.text("AccessKeyId").strip();
-    // Failures are not audited, so that anonymous callers cannot fill the audit log.
     Role role =
         accessKeys
             .authenticate(id, request.text("SecretAccessKey").strip())
-            .orElseThrow(() -> unauthenticated("The access key ID or the secret is wrong."));
+            .orElseThrow(() -> refuse(context, id, "The access key ID or the secret is wrong."));
     if (role == Role.LOGIN) {
-      throw unauthenticated("This access key can only log in to clusters.");
+      throw refuse(context, id, "This access key can only log in to clusters.");
     }
     api.audit(caller(context, id, role), "SignIn", "", "ok");
     Sessions.Session session = sessions.open(id);
     setCookie(context, session.cookie(), Sessions.LIFETIME);
     return new SignedIn(id, role, session.token());
+  }
+
+  private ApiException refuse(Context context, String id, String message) {
+    ApiException refusal = unauthenticated(message);
+    refused.record(id, context.ip(), "console", "SignIn", refusal.type());
+    return refusal;
   }
 
   Object signOut(Context context) {

@@ -27,7 +27,9 @@ public final class ConsoleRoutes {
   public ConsoleRoutes(ControlPlane plane) {
     api = plane.api();
     uploads = plane.uploads();
-    login = new ConsoleLogin(plane.accessKeys(), api, new Sessions(plane.clock()));
+    login =
+        new ConsoleLogin(
+            plane.accessKeys(), api, new Sessions(plane.clock()), plane.refusedCallers());
     queries = new NodeQueries(plane.locator());
     data = new DataActions(api, plane.locator());
   }

@@ -54,6 +54,15 @@ public final class DiagnosisActions {
     api.readWithCaller("ReadNodeLog", OneNode.class, this::log);
   }
 
+  /** Prepares the first verdict of each cluster that has been created, adopted or found running. */
+  public void examineNewClusters() {
+    for (Cluster cluster : resources.clusters().all()) {
+      if (cluster.isRunning() && handles.of(cluster).topology().isServing()) {
+        examiner.examineOnce(cluster.id(), handles.of(cluster).driver()::connect);
+      }
+    }
+  }
+
   private Verdict verdict(OneCluster request) {
     Cluster cluster = resources.runningCluster(request.clusterName());
     ClusterHandle handle = handles.of(cluster);

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Examines a cluster in the background, and only while somebody asks for its verdict: members load
- * gRPC on first use, and a hung one holds a query longer than a request may take.
+ * Examines a cluster in the background: members load gRPC on first use, and a hung one holds a
+ * query longer than a request may take. It repeats that only while somebody asks for the verdict.
  */
 final class Examiner {
   private static final Duration REFRESH_AGE = Duration.ofSeconds(5);
@@ -43,14 +43,24 @@ final class Examiner {
     Duration age =
         Duration.between(latest.getOrDefault(clusterId, Examination.PENDING).time(), now).abs();
     if (age.compareTo(REFRESH_AGE) > 0) {
-      Thread thread =
-          running.computeIfAbsent(
-              clusterId, id -> Thread.startVirtualThread(() -> examine(id, connector)));
+      Thread thread = start(clusterId, connector);
       if (age.compareTo(WAIT_AGE) > 0) {
         await(thread);
       }
     }
     return latest.getOrDefault(clusterId, Examination.PENDING);
+  }
+
+  /** Starts an examination unless the cluster has had one. */
+  void examineOnce(String clusterId, Supplier<ClusterAccess> connector) {
+    if (!running.containsKey(clusterId) && !latest.containsKey(clusterId)) {
+      start(clusterId, connector);
+    }
+  }
+
+  private Thread start(String clusterId, Supplier<ClusterAccess> connector) {
+    return running.computeIfAbsent(
+        clusterId, id -> Thread.startVirtualThread(() -> examine(id, connector)));
   }
 
   private static void await(Thread thread) {

@@ -8,6 +8,8 @@ import io.engramdb.control.api.ActionDispatcher;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.api.Caller;
 import io.engramdb.control.api.Json;
+import io.engramdb.control.api.Role;
+import io.engramdb.control.audit.RefusedCallers;
 import io.engramdb.control.auth.SignatureVerifier;
 import io.engramdb.control.model.AccessKey;
 import io.javalin.http.Context;
@@ -20,28 +22,52 @@ import java.util.UUID;
 final class ApiEndpoint implements Handler {
   private final ActionDispatcher api;
   private final SignatureVerifier verifier;
+  private final RefusedCallers refused;
 
-  ApiEndpoint(ActionDispatcher api, SignatureVerifier verifier) {
+  ApiEndpoint(ActionDispatcher api, SignatureVerifier verifier, RefusedCallers refused) {
     this.api = api;
     this.verifier = verifier;
+    this.refused = refused;
   }
 
   @Override
   public void handle(Context context) {
     byte[] body = RequestBodies.read(context);
-    if (context.header("Origin") != null) {
-      throw ApiException.denied("Web pages cannot call this endpoint.");
-    }
     SignatureVerifier.Headers headers = name -> Collections.list(context.req().getHeaders(name));
-    AccessKey key = verifier.verify(headers, body);
+    boolean hasAccess = false;
+    try {
+      if (context.header("Origin") != null) {
+        throw ApiException.denied("Web pages cannot call this endpoint.");
+      }
+      AccessKey key = verifier.verify(headers, body);
+      hasAccess = key.role() != Role.LOGIN;
+      call(context, key, SignatureVerifier.region(headers), body);
+    } catch (ApiException e) {
+      if (!hasAccess) {
+        String action = target(context).replace(ActionDispatcher.TARGET_PREFIX, "");
+        refused.record(
+            SignatureVerifier.claimedKeyId(headers),
+            context.ip(),
+            "api",
+            api.has(action) ? action : "(unknown)",
+            e.type());
+      }
+      throw e;
+    }
+  }
+
+  private static String target(Context context) {
+    return requireNonNullElse(context.header("X-Amz-Target"), "");
+  }
+
+  private void call(Context context, AccessKey key, String region, byte[] body) {
     require(context.queryString() == null, "The request must not have a query string.");
-    String target = requireNonNullElse(context.header("X-Amz-Target"), "");
+    String target = target(context);
     if (!target.startsWith(ActionDispatcher.TARGET_PREFIX)) {
       throw new ApiException(
           "UnknownOperationException", "X-Amz-Target must be AmazonMemoryDB.ACTION.");
     }
-    Caller caller =
-        new Caller(key.name(), key.role(), context.ip(), "api", SignatureVerifier.region(headers));
+    Caller caller = new Caller(key.name(), key.role(), context.ip(), "api", region);
     respond(
         context, api.call(caller, target.substring(ActionDispatcher.TARGET_PREFIX.length()), body));
   }

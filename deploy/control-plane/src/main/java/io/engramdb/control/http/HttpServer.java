@@ -45,7 +45,9 @@ public final class HttpServer implements AutoCloseable {
               config.routes.post(
                   "/",
                   new ApiEndpoint(
-                      plane.api(), new SignatureVerifier(plane.accessKeys(), plane.clock())));
+                      plane.api(),
+                      new SignatureVerifier(plane.accessKeys(), plane.clock()),
+                      plane.refusedCallers()));
               new ConsoleRoutes(plane).register(config.routes);
               ServerCertificate tls = listener.tls();
               config.routes.get(

@@ -64,6 +64,10 @@ public final class Store implements AutoCloseable {
     return connect(
         file,
         (_, sql, version) -> {
+          if (version == 0) {
+            throw new SQLException(
+                "it is empty or was replaced, so the audit log is gone; restore it from a copy");
+          }
           if (version < FORMAT_VERSION) {
             throw new SQLException(
                 String.format(

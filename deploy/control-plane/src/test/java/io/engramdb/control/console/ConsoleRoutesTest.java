@@ -56,6 +56,8 @@ class ConsoleRoutesTest {
   void loginNeedsTheSecret() throws Exception {
     assertEquals(401, anonymous.login(plane.keyId(), "").statusCode());
     assertEquals(401, anonymous.login("../<b>", plane.secret()).statusCode());
+    JsonNode refused = administrator.call("DescribeAuditLog", Map.of("Search", "NotAuthenticated"));
+    assertEquals(List.of("(unknown)", plane.keyId()), refused.findValuesAsText("AccessKeyId"));
     for (String body : List.of("", "null", "[]", "{", "{\"AccessKeyId\":1}")) {
       assertEquals(400, anonymous.post("login", body).statusCode(), body);
     }

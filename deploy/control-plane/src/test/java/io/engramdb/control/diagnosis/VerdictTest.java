@@ -17,12 +17,14 @@ import io.engramdb.node.orchestration.ObservedCluster;
 import io.engramdb.node.orchestration.ObservedMember;
 import io.engramdb.node.orchestration.ObservedShard;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -117,6 +119,25 @@ class VerdictTest {
     assertEquals(
         NOW, judge(examiner.latest("id", connection::join), false, shard("a", "")).checkedTime());
     connection.cancel(false);
+  }
+
+  @Test
+  void theFirstExaminationNeedsNoRequestAndRunsOnce() {
+    Examiner examiner = new Examiner(Clock.fixed(NOW, ZoneOffset.UTC));
+    AtomicInteger connections = new AtomicInteger();
+    Supplier<ClusterAccess> refused =
+        () -> {
+          connections.incrementAndGet();
+          throw new IllegalStateException("refused");
+        };
+    while (connections.get() == 0) {
+      examiner.examineOnce("id", refused);
+    }
+    while (examiner.latest("id", refused).equals(Examination.PENDING)) {
+      Thread.onSpinWait();
+    }
+    examiner.examineOnce("id", refused);
+    assertEquals(1, connections.get());
   }
 
   @Test

@@ -1,0 +1,95 @@
+package io.engramdb.control.audit;
+
+import io.engramdb.control.api.ActionDispatcher;
+import io.engramdb.control.api.Caller;
+import io.engramdb.control.api.Role;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Audits the requests of callers that have no access, such as those with a wrong secret. Anybody
+ * can send them, so a period adds a bounded number of entries: one when an attempt first occurs,
+ * and one with its repeats at the end.
+ */
+@NullMarked
+public final class RefusedCallers {
+  static final Duration PERIOD = Duration.ofHours(1);
+
+  // Two limits, so that invented key ids cannot hide the attempts with real ones.
+  static final int MAX_WITH_EXISTING_KEY = 15;
+  static final int MAX_WITH_UNKNOWN_KEY = 5;
+
+  /** Any other text may be a secret in the wrong field. */
+  private static final Pattern KEY_ID = Pattern.compile("[A-Z0-9]{20}");
+
+  private static final Attempt OTHERS =
+      new Attempt(new Caller("", Role.LOGIN, "", "merged"), false, "(other)", "TooManyRefusals");
+
+  private record Attempt(Caller caller, boolean keyExists, String action, String errorType) {}
+
+  private final ActionDispatcher api;
+  private final Predicate<String> keyExists;
+  private final InstantSource clock;
+  private final Map<Attempt, Long> repeats = new LinkedHashMap<>();
+  private Instant periodStart = Instant.EPOCH;
+
+  public RefusedCallers(ActionDispatcher api, Predicate<String> keyExists, InstantSource clock) {
+    this.api = api;
+    this.keyExists = keyExists;
+    this.clock = clock;
+  }
+
+  /** Records a refusal. The key id is only what the caller claims. */
+  public synchronized void record(
+      String keyId, String address, String via, String action, String errorType) {
+    endPeriodIfDue();
+    if (repeats.isEmpty()) {
+      periodStart = clock.instant();
+    }
+    boolean exists = keyExists.test(keyId);
+    String shownId = exists || KEY_ID.matcher(keyId).matches() ? keyId : "(unknown)";
+    Attempt attempt =
+        new Attempt(new Caller(shownId, Role.LOGIN, address, via), exists, action, errorType);
+    if (repeats.containsKey(attempt)) {
+      repeats.merge(attempt, 1L, Long::sum);
+    } else if (hasRoom(exists)) {
+      api.audit(attempt.caller(), action, "", errorType);
+      repeats.put(attempt, 0L);
+    } else {
+      repeats.merge(OTHERS, 1L, Long::sum);
+    }
+  }
+
+  private boolean hasRoom(boolean exists) {
+    long listed =
+        repeats.keySet().stream()
+            .filter(each -> each.keyExists() == exists && !each.equals(OTHERS))
+            .count();
+    return listed < (exists ? MAX_WITH_EXISTING_KEY : MAX_WITH_UNKNOWN_KEY);
+  }
+
+  public synchronized void endPeriodIfDue() {
+    if (Duration.between(periodStart, clock.instant()).abs().compareTo(PERIOD) >= 0) {
+      endPeriod();
+    }
+  }
+
+  /** Writes the counts that are still only in memory. */
+  public synchronized void endPeriod() {
+    Map<Attempt, Long> ended = new LinkedHashMap<>(repeats);
+    repeats.clear();
+    ended.forEach(
+        (attempt, count) -> {
+          if (count > 0) {
+            Map<String, Object> details = Map.of("Repeats", count, "Since", periodStart.toString());
+            api.audit(attempt.caller(), attempt.action(), "", details, attempt.errorType());
+          }
+        });
+  }
+}
