@@ -34,7 +34,11 @@ final class ClientLogin {
     ClientLogin copy = new ClientLogin(host, other);
     copy.credentials =
         new Credentials(
-            copy.credentials.secret(), credentials.user(), Bytes.EMPTY, credentials.password());
+            copy.credentials.secret(),
+            credentials.user(),
+            Bytes.EMPTY,
+            credentials.password(),
+            other.address);
     return copy;
   }
 
