@@ -10,7 +10,7 @@ public interface WarmUp {
   /** Begins, unless it is under way, impossible or of no use. */
   default void request() {}
 
-  /** Whether the failover should still wait. This ends at most a minute after the request. */
+  /** Whether the failover should still wait. This ends three minutes after the request. */
   default boolean isPending() {
     return false;
   }

@@ -7,7 +7,11 @@ import org.jspecify.annotations.NullMarked;
 /** The wish of a planned failover that this process rehearse now. Thread-safe. */
 @NullMarked
 public final class RehearsalRequest {
-  private static final long OPEN_NANOS = TimeUnit.MINUTES.toNanos(1);
+  /**
+   * A rehearsal takes about half of this on a saturated machine. One that is cut short gains
+   * nothing, because the JVM discards compiled code when the scratch shard closes.
+   */
+  private static final long OPEN_NANOS = TimeUnit.MINUTES.toNanos(3);
 
   /** A caller that repeats its request while it waits must not prolong that wait. */
   private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);

@@ -64,9 +64,9 @@ class SuccessorWarmUpTest {
   }
 
   @Test
-  void repeatedRequestsWaitForOneMinuteInAll() {
+  void repeatedRequestsWaitForThreeMinutesInAll() {
     assertTrue(waitsAfterBusySeconds(2));
-    assertTrue(waitsAfterBusySeconds(59));
+    assertTrue(waitsAfterBusySeconds(179));
     assertFalse(waitsAfterBusySeconds(1));
     assertFalse(waitsAfterBusySeconds(1));
     assertNull(process.replica());

@@ -1,5 +1,7 @@
 package io.engramdb.node.cli;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.engramdb.node.orchestration.ClusterAccess;
 import io.engramdb.node.orchestration.Failover;
 import java.time.Duration;
@@ -18,6 +20,8 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class FailoverCommand implements Callable<Integer> {
+  private static final int WARM_UP_SECONDS = 180;
+  private static final int TRANSFER_SECONDS = 60;
 
   @Mixin DirectoryOption directory = new DirectoryOption();
   @Mixin ClusterOption remote = new ClusterOption();
@@ -38,20 +42,23 @@ final class FailoverCommand implements Callable<Integer> {
   @Option(
       names = "--wait-seconds",
       paramLabel = "N",
-      description = "how long to wait for the new primary (default: 60)")
-  int waitSeconds = 60;
+      description =
+          "how long to wait for the warm-up (default: 180), and then for the new primary (default:"
+              + " 60)")
+  @Nullable Integer waitSeconds;
 
   @Option(names = "--now", description = "do not let the replica of a busy shard warm up first")
   boolean now;
 
   @Override
   public Integer call() {
-    Duration timeout = remote.timeout(waitSeconds);
+    Duration timeout = remote.timeout(requireNonNullElse(waitSeconds, TRANSFER_SECONDS));
+    Duration warmUpLimit = Duration.ofSeconds(requireNonNullElse(waitSeconds, WARM_UP_SECONDS));
     try (ClusterAccess cluster = remote.open(directory, output)) {
       Failover.Result result =
           now
               ? Failover.run(cluster, shard, target, timeout)
-              : Failover.runWarm(cluster, shard, target, timeout, output::progress);
+              : Failover.runWarm(cluster, shard, target, warmUpLimit, timeout, output::progress);
       output.result(
           result,
           result.primary()

@@ -35,22 +35,24 @@ public final class Failover {
     return transfer(connection, choose(connection, selector, target), timeout);
   }
 
-  /** The same, but the successor may first warm up for at most as long as the timeout. */
+  /** The same, but the successor may first warm up for at most {@code warmUpLimit}. */
   public static Result runWarm(
       ClusterAccess connection,
       @Nullable String selector,
       @Nullable String target,
+      Duration warmUpLimit,
       Duration timeout,
       Consumer<String> progress) {
     Result result = choose(connection, selector, target);
     ObservedMember successor =
         connection.observeDataNodes().shard(result.shard()).member(result.primary()).orElse(null);
     if (result.changed() && successor != null && connection.warmUp(successor)) {
-      progress.accept(result.primary() + " is warming up, for a minute at most; --now skips that");
+      progress.accept(
+          result.primary() + " is warming up, which can take minutes; --now skips that");
       long startNanos = RunningClock.nanoTime();
       do {
         Poll.pause(MIN_PAUSE);
-      } while (RunningClock.nanoTime() - startNanos < timeout.toNanos()
+      } while (RunningClock.nanoTime() - startNanos < warmUpLimit.toNanos()
           && connection.warmUp(successor));
     }
     return transfer(connection, result, timeout);

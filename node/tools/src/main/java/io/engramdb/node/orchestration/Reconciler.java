@@ -43,7 +43,7 @@ public final class Reconciler {
   /** The step that was announced and has not succeeded yet. */
   private @Nullable Step current;
 
-  /** Whether that step waits for its successor, which ends by itself within a minute. */
+  /** Whether that step waits for its successor, which ends by itself within three minutes. */
   private boolean warmingUp;
 
   private int failures;
