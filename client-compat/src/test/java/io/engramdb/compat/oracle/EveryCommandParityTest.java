@@ -153,6 +153,7 @@ class EveryCommandParityTest {
     List<String> differences = new ArrayList<>();
     int calls = 0;
     try (RedisServer redis = RedisServer.start();
+        OracleIdentity _ = OracleIdentity.assume(cluster);
         RespClient theirs = redis.connect();
         RespClient ours = cluster.connect(cluster.awaitWritable())) {
       for (String name : theirs.call("COMMAND", "LIST").texts()) {

@@ -43,7 +43,8 @@ class OracleDiffTest {
     System.out.printf("oracle: -Dseed=%d, %d rounds%n", seed, rounds);
     Map<String, String> differences = new LinkedHashMap<>();
     int primary = cluster.awaitWritable();
-    try (RedisServer redis = RedisServer.start()) {
+    try (RedisServer redis = RedisServer.start();
+        OracleIdentity _ = OracleIdentity.assume(cluster)) {
       for (int i = 0; i < rounds && differences.size() < DIFFERENCES_SHOWN; i++) {
         OracleRound round =
             new OracleRound(

@@ -61,7 +61,10 @@ class ShardsDiffTest {
 
   @BeforeAll
   void startCluster() throws IOException {
-    ClusterOptions single = ClusterOptions.plain().withReplicas(0).with("--single-node");
+    ClusterOptions single =
+        ClusterOptions.plain()
+            .withReplicas(0)
+            .with("--single-node", "--set", "server-identity=redis-7.2");
     cluster = Cluster.start(single.withShards(SHARDS).with("--endpoint-port", "" + endpoint));
   }
 

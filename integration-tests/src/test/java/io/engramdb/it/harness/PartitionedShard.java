@@ -35,7 +35,14 @@ public final class PartitionedShard implements AutoCloseable {
       lines.add("cluster-enabled no");
       for (int other = 0; other < NODES; other++) {
         lines.add(
-            String.format(Locale.ROOT, "shard-member n%d zone=z%d log=127.0.0.1:%d client=127.0.0.1:%d node-id=%040d", other, other, logPortFrom(node, other), port(other), other + 1));
+            String.format(
+                Locale.ROOT,
+                "shard-member n%d zone=z%d log=127.0.0.1:%d client=127.0.0.1:%d node-id=%040d",
+                other,
+                other,
+                logPortFrom(node, other),
+                port(other),
+                other + 1));
       }
       Files.write(Files.createDirectories(home(node)).resolve("engram.conf"), lines);
       start(node, "yes");

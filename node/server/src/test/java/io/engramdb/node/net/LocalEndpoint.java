@@ -65,6 +65,11 @@ public final class LocalEndpoint implements AutoCloseable {
     return server.onLoop(task);
   }
 
+  /** Call it on the loop. */
+  public void enableKeyspaceEvents() {
+    server.hub().configureEvents("KA");
+  }
+
   public Shard shard() {
     return server.shard();
   }

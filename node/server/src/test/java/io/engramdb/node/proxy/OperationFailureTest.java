@@ -142,8 +142,9 @@ class OperationFailureTest {
     }
   }
 
-  /** The first request waits for the head start of subscribers, so its plan can be replaced. */
+  /** A first request that can publish waits for the subscribers, so its plan can be replaced. */
   private static EndpointClient submit(LocalEndpoint endpoint, Faulty connection) {
+    endpoint.enableKeyspaceEvents();
     EndpointClient client =
         (EndpointClient) endpoint.service.open(connection, "127.0.0.1:1", "127.0.0.1:2");
     assertTrue(client.submit(WRITE));

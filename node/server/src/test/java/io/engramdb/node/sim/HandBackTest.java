@@ -135,7 +135,11 @@ class HandBackTest {
     SimNode primary = world.leading();
     List<String> others =
         world.nodes().stream().filter(node -> node != primary).map(SimNode::name).toList();
-    others.forEach(name -> world.log().stallApply(name, true));
+    for (String name : others) {
+      assertTrue(
+          world.runUntil(() -> world.node(name).shard().state() == ShardState.FOLLOWING, 1_000));
+      world.log().stallApply(name, true);
+    }
     assertEquals("+OK", new TestClient(world, primary).call("SET", "k", "1"));
     primary.crash();
     world.runFor(16_000);

@@ -195,6 +195,8 @@ final class ReceiptSchedules {
     send("BLPOP a 3");
     cluster.runFor(1_500);
     failOver();
+    // The run ends after the first deadline, and before one that had started again.
+    cluster.runFor(LEASE_MS);
   }
 
   private void endOfPromiseIsLost() {

@@ -122,6 +122,8 @@ class SnapshotTimingTest {
       primary.scheduler().schedule(() -> client.send("PING"), ms);
     }
     beginSnapshot();
+    // A walk without pauses takes no simulated time, so a command must follow its first slice.
+    primary.scheduler().execute(() -> client.send("PING"));
     world.runFor(15);
     assertTrue(status(primary).shownKeys() < keys / 2, status(primary).toString());
     world.runFor(5_000);

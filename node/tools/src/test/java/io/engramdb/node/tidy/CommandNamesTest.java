@@ -54,6 +54,7 @@ class CommandNamesTest {
           Map.entry("StreamPlayer", "rewrites the database numbers in a source's commands"),
           Map.entry(
               "SlotTarget", "merges a source's scripts, functions and slots with the shard's own"),
+          Map.entry("PsyncImport", "interrupts a copy at a source's commands that span its shards"),
           Map.entry("ImportTarget", "distributes a source's scripts, functions and messages"),
           Map.entry(
               "ModuleFilter", "drops a source's commands on keys that an import has left out"),
