@@ -119,11 +119,9 @@ class SnapshotTimingTest {
 
     client.call("SET", "0", "changed");
     for (int ms = 0; ms < 20; ms++) {
-      primary.scheduler().schedule(() -> client.send("PING"), ms);
+      primary.scheduler().schedule(() -> client.send("GET", "0"), ms);
     }
     beginSnapshot();
-    // A walk without pauses takes no simulated time, so a command must follow its first slice.
-    primary.scheduler().execute(() -> client.send("PING"));
     world.runFor(15);
     assertTrue(status(primary).shownKeys() < keys / 2, status(primary).toString());
     world.runFor(5_000);
