@@ -88,6 +88,7 @@ DEPENDENTS: dict[str, list[str]] = {
     "docs/operations.md": ["install"],
     # Tests compare these with the product.
     "docs/configuration.md": ["default"],
+    "docs/reference/commands.md": ["default"],
     "docs/reference/identity.md": ["default"],
     "docs/regions.md": ["default", "modules"],
     "docs/monitoring.md": ["default", "install"],

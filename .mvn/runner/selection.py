@@ -38,6 +38,7 @@ LONG_PARTS = {
 READERS = {
     "docs/install.md": ("node/tools", ["TidyTest", "DoctorTest"]),
     "docs/monitoring.md": ("integration-tests", ["AlertRulesIT"]),
+    "docs/reference/commands.md": ("node/tools", ["TidyTest", "CommandPageTest"]),
     "*.md": ("node/tools", ["TidyTest"]),
     "deploy/engram.conf": ("node/tools", ["TidyTest"]),
     ".mvn/lint/exempt.txt": ("node/tools", ["LintExemptionsTest"]),

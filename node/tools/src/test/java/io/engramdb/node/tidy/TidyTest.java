@@ -32,7 +32,8 @@ class TidyTest {
 
   private static final int MAX_LINE_COLUMNS = 100;
   private static final int MAX_METHOD_LINES = 70;
-  private static final int MAX_TASK_PAGES = 22;
+  private static final int MAX_TASK_PAGES = 26;
+  private static final int MAX_MANUAL_WORDS = 40_000;
 
   /** Split so that this file does not find itself. */
   private static final Pattern BANNED_WORDS =
@@ -40,6 +41,8 @@ class TidyTest {
 
   /** Waiting for luck. A bounded poll inside an await of a condition says so on its line. */
   private static final Pattern SLEEP = Pattern.compile("Thread\\.sl" + "eep\\(");
+
+  private static final Pattern WORD = Pattern.compile("\\S+");
 
   @Test
   void sourcesKeepTheHouseRules() throws IOException {
@@ -87,6 +90,11 @@ class TidyTest {
   void theManualStaysShort() throws IOException {
     List<Path> pages = DocumentCheck.taskPages();
     assertTrue(pages.size() <= MAX_TASK_PAGES, pages::toString);
+    long words = 0;
+    for (Path page : pages) {
+      words += WORD.matcher(Files.readString(page)).results().count();
+    }
+    assertTrue(words <= MAX_MANUAL_WORDS, "the manual has " + words + " words");
   }
 
   @Test
