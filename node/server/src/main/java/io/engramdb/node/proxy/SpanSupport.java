@@ -52,7 +52,7 @@ final class SpanSupport {
     return isOutdated() || (!endpoint.routes().unsharded && isAvailable());
   }
 
-  /** Whether MGET, MSET and their kin go to one primary whole instead of being split. */
+  /** Whether commands such as MGET and MSET go to one primary whole instead of being split. */
   boolean keepsMultiKeyWhole() {
     return isOutdated() || (host.flag(ATOMIC) && isAvailable()) || forbidsSplitting();
   }

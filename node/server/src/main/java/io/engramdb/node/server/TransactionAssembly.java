@@ -7,7 +7,7 @@ import io.engramdb.node.net.RespWriters;
 import io.engramdb.node.shard.Workers;
 import io.engramdb.node.transaction.PeerShards;
 import io.engramdb.node.transaction.Transactions;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.NullMarked;
 
@@ -33,8 +33,8 @@ final class TransactionAssembly {
             status,
             status::serves,
             mayCall);
-    Host host =
-        new Host(
+    TransactionHost host =
+        new TransactionHost(
             storage.shard(),
             context.scheduler(),
             shards,

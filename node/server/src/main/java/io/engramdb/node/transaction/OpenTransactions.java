@@ -3,9 +3,9 @@ package io.engramdb.node.transaction;
 import io.engramdb.node.admin.v1.AwaitedShard;
 import io.engramdb.node.admin.v1.OpenTransaction;
 import io.engramdb.node.admin.v1.TransactionList;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
-import io.engramdb.node.transaction.coordinator.Decisions;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.coordinator.TwoPhaseCommit;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Decision;
@@ -32,13 +32,13 @@ final class OpenTransactions {
   private record Open(
       AttemptId id, boolean decided, Collection<String> awaited, long waitMs, List<Key> keys) {}
 
-  private final Host host;
+  private final TransactionHost host;
   private final TransactionRecords records;
-  private final Decisions decisions;
+  private final TwoPhaseCommit twoPhaseCommit;
 
-  OpenTransactions(Host host, Decisions decisions) {
+  OpenTransactions(TransactionHost host, TwoPhaseCommit twoPhaseCommit) {
     this.host = host;
-    this.decisions = decisions;
+    this.twoPhaseCommit = twoPhaseCommit;
     records = host.records();
   }
 
@@ -50,7 +50,7 @@ final class OpenTransactions {
           new Open(each.getId(), false, coordinator, since(each.getTimeMs()), each.getKeysList()));
     }
     for (Decision each : records.decisions().values()) {
-      Collection<String> awaited = decisions.awaitedBy(each);
+      Collection<String> awaited = twoPhaseCommit.awaitedBy(each);
       all.add(new Open(each.getId(), true, awaited, since(each.getTimeMs()), List.of()));
     }
     all.sort(Comparator.comparingLong(Open::waitMs).reversed());
@@ -97,7 +97,7 @@ final class OpenTransactions {
       }
       OpenTransaction.Builder row =
           list.addTransactionsBuilder()
-              .setId(Messages.nameOf(each.id))
+              .setId(Protos.nameOf(each.id))
               .setDecided(each.decided)
               .addAllAwaitedShards(each.awaited)
               .setWaitMs(each.waitMs)
@@ -111,7 +111,7 @@ final class OpenTransactions {
       }
     }
     coordinatedBy(shards, records.commitProofs())
-        .forEach(id -> list.addReceipts(Messages.nameOf(id)));
+        .forEach(id -> list.addReceipts(Protos.nameOf(id)));
     return list.build();
   }
 

@@ -5,8 +5,8 @@ import io.engramdb.node.admin.TransactionOperations;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.TransactionList;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.participant.CommitProofs;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Settlement implements TransactionOperations.Port {
   private static final Logger LOG = LoggerFactory.getLogger(Settlement.class);
 
-  private final Host host;
+  private final TransactionHost host;
   private final TransactionRecords records;
   private final TransactionLog log;
   private final Participant participant;
@@ -38,7 +38,7 @@ final class Settlement implements TransactionOperations.Port {
   private final OpenTransactions open;
 
   Settlement(
-      Host host,
+      TransactionHost host,
       TransactionLog log,
       Participant participant,
       CommitProofs commitProofs,
@@ -96,9 +96,9 @@ final class Settlement implements TransactionOperations.Port {
     Set<String> committed = Set.copyOf(request.getCommitList());
     List<CompletableFuture<Reply>> replies = new ArrayList<>();
     for (AttemptId id : OpenTransactions.coordinatedBy(destroyed, records.prepares().keySet())) {
-      boolean commits = committed.contains(Messages.nameOf(id));
+      boolean commits = committed.contains(Protos.nameOf(id));
       LOG.warn(
-          "An operator {} transaction {}", commits ? "commits" : "aborts", Messages.nameOf(id));
+          "An operator {} transaction {}", commits ? "commits" : "aborts", Protos.nameOf(id));
       // The index of the decision is lost with its log.
       replies.add(commits ? participant.commit(id, 0) : participant.abort(id));
     }

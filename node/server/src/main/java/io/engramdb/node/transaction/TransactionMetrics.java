@@ -2,13 +2,13 @@ package io.engramdb.node.transaction;
 
 import io.engramdb.node.admin.StatusSource;
 import io.engramdb.node.admin.v1.MemberStatus;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Coordinator;
 import io.engramdb.node.transaction.participant.Drafts;
 import io.engramdb.node.transaction.records.TransactionRecords;
 
 /** {@code INFO transactions}. Shard thread only. */
-record TransactionMetrics(Host host, Coordinator coordinator, Drafts drafts, OpenTransactions open)
+record TransactionMetrics(TransactionHost host, Coordinator coordinator, Drafts drafts, OpenTransactions open)
     implements StatusSource {
   @Override
   public String section() {

@@ -15,18 +15,18 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.metrics.MetricSource;
 import io.engramdb.node.shard.CommitWaiter;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.commands.Crossings;
-import io.engramdb.node.transaction.commands.Requests;
+import io.engramdb.node.transaction.commands.CrossShardCommands;
+import io.engramdb.node.transaction.commands.RequestDispatcher;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.MessageOrder;
-import io.engramdb.node.transaction.common.Messages;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Coordinator;
-import io.engramdb.node.transaction.coordinator.Decisions;
-import io.engramdb.node.transaction.participant.Bells;
+import io.engramdb.node.transaction.coordinator.TwoPhaseCommit;
+import io.engramdb.node.transaction.participant.Wakeups;
 import io.engramdb.node.transaction.participant.CommitProofs;
 import io.engramdb.node.transaction.participant.Drafts;
 import io.engramdb.node.transaction.participant.Participant;
@@ -49,18 +49,18 @@ import java.util.random.RandomGenerator;
 public final class Transactions implements SpanningPort {
   private static final long TICK_MS = 100;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Shard shard;
   private final TransactionRecords records;
   private final SpanCheck check;
   private final TransactionLog log;
   private final Drafts drafts;
   private final Participant participant;
-  private final Bells bells;
+  private final Wakeups wakeups;
   private final MessageOrder messageOrder;
   private final Coordinator coordinator;
   private final Scripts scripts;
-  private final Requests requests;
+  private final RequestDispatcher requests;
   private final CommitProofs commitProofs;
   private final OpenTransactions open;
 
@@ -72,27 +72,27 @@ public final class Transactions implements SpanningPort {
    * @param exportsSlots whether another shard is importing some of its slots
    */
   public Transactions(
-      Host host, SlotCheck slots, BooleanSupplier exportsSlots, RandomGenerator random) {
+      TransactionHost host, SlotCheck slots, BooleanSupplier exportsSlots, RandomGenerator random) {
     this.host = host;
     shard = host.shard();
     records = host.records();
     check =
         new SpanCheck(
             new SpanCheck.Parts(slots, host.shards()::serves, host::isAvailable, exportsSlots));
-    Scratch scratch = new Scratch(host);
+    ScratchDatabases scratch = new ScratchDatabases(host);
     log = new TransactionLog(host);
     drafts = new Drafts(host, scratch, check::spansShards, random);
     participant = new Participant(host, drafts, log);
-    bells = new Bells(host, drafts.runner);
+    wakeups = new Wakeups(host, drafts.runner);
     Calls calls = this::call;
     messageOrder = new MessageOrder(host, calls);
     coordinator =
-        new Coordinator(host, calls, new Decisions(host, calls, drafts, log, messageOrder), random);
+        new Coordinator(host, calls, new TwoPhaseCommit(host, calls, drafts, log, messageOrder), random);
     scripts = new Scripts(host, scratch, log);
-    Crossings crossings = new Crossings(host, scratch, scripts);
-    requests = new Requests(host, calls, coordinator, crossings, this::activate);
+    CrossShardCommands crossings = new CrossShardCommands(host, scratch, scripts);
+    requests = new RequestDispatcher(host, calls, coordinator, crossings, this::activate);
     commitProofs = new CommitProofs(host, log);
-    open = new OpenTransactions(host, coordinator.decisions);
+    open = new OpenTransactions(host, coordinator.twoPhaseCommit);
 
     records.listen(this::recordsChanged);
     shard.join(new RoleListener());
@@ -140,7 +140,7 @@ public final class Transactions implements SpanningPort {
 
   @Override
   public boolean isApplied(long epoch, long attempt) {
-    return coordinator.decisions.isApplied(
+    return coordinator.twoPhaseCommit.isApplied(
         AttemptId.newBuilder()
             .setShard(host.shards().ownId())
             .setEpoch(epoch)
@@ -159,14 +159,14 @@ public final class Transactions implements SpanningPort {
           ? handle(request)
           : host.shards()
               .call(target, request, timeoutMs)
-              .exceptionally(_ -> Messages.reply(Status.UNKNOWN));
+              .exceptionally(_ -> Protos.reply(Status.UNKNOWN));
     } catch (RuntimeException fault) {
       return CompletableFuture.completedFuture(refusalFor(Faults.reasonFor(fault)));
     }
   }
 
   private static Reply refusalFor(RuntimeException reason) {
-    return Messages.refusal(reason instanceof CommandError error ? error : Faults.INTERNAL);
+    return Protos.refusal(reason instanceof CommandError error ? error : Faults.INTERNAL);
   }
 
   /** Answers the request of any shard, in a task of its own, because it may change keys. */
@@ -188,28 +188,28 @@ public final class Transactions implements SpanningPort {
     AttemptId id = request.getId();
     return switch (request.getKind()) {
       case EXECUTE -> drafts.execute(request);
-      case KEEP -> participant.keep(id, request.getTicket());
-      case CONFIRM -> participant.confirm(id, request.getTicket());
+      case KEEP_ALIVE -> participant.keepAlive(id, request.getDraftId());
+      case CONFIRM -> participant.confirm(id, request.getDraftId());
       case PREPARE -> prepare(request);
       case PUBLISH -> messageOrder.publishHere(request.getMessagesList());
-      case COMMIT_ALONE -> participant.commitAlone(id, request.getTicket());
+      case COMMIT_ONE_PHASE -> participant.commitOnePhase(id, request.getDraftId());
       case COMMIT -> participant.commit(id, request.getIndex());
       case ABORT -> {
-        bells.cancel(id);
+        wakeups.cancel(id);
         yield participant.abort(id);
       }
-      case ASK -> coordinator.decisions.outcomeOf(id);
-      case LIST_DECISIONS -> coordinator.decisions.list();
-      case BELL -> bells.add(id, request.getBell());
+      case GET_OUTCOME -> coordinator.twoPhaseCommit.outcomeOf(id);
+      case LIST_DECISIONS -> coordinator.twoPhaseCommit.list();
+      case WAKEUP -> wakeups.add(id, request.getWakeup());
       case KIND_UNSPECIFIED, UNRECOGNIZED ->
-          CompletableFuture.completedFuture(Messages.reply(Status.UNKNOWN));
+          CompletableFuture.completedFuture(Protos.reply(Status.UNKNOWN));
     };
   }
 
   private CompletableFuture<Reply> prepare(Request request) {
     AttemptId id = request.getId();
     CompletableFuture<Reply> vote =
-        participant.prepare(id, request.getTicket(), request.getShared());
+        participant.prepare(id, request.getDraftId(), request.getShared());
     return request.getPublishes()
         ? vote.thenCompose(reply -> messageOrder.afterArrival(List.of(id.getShard()), reply))
         : vote;
@@ -249,13 +249,13 @@ public final class Transactions implements SpanningPort {
     drafts.tick();
     participant.tick();
     commitProofs.tick();
-    bells.tick();
+    wakeups.tick();
     coordinator.tick();
     scripts.tick();
     active =
         hasRecords()
             || !drafts.table.drafts().isEmpty()
-            || bells.size() > 0
+            || wakeups.size() > 0
             || !coordinator.isIdle();
     if (active) {
       host.scheduler().schedule(this::tick, TICK_MS);

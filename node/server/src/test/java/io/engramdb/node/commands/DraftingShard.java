@@ -12,7 +12,7 @@ import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.Workers;
 import io.engramdb.node.transaction.Transactions;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Shards;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Caller;
@@ -52,8 +52,8 @@ final class DraftingShard {
   DraftingShard(
       ScriptHost scripts, boolean flash, boolean cluster, long heapBytes, NodeServices services) {
     node = new MeteredShard(heapBytes, cluster, scripts, () -> random.nextLong(), flash, services);
-    Host host =
-        new Host(
+    TransactionHost host =
+        new TransactionHost(
             node.shard,
             node.scheduler,
             new OneShard(),
@@ -83,7 +83,7 @@ final class DraftingShard {
   final class Draft {
     private final AttemptId id =
         AttemptId.newBuilder().setShard("other").setNumber(++lastNumber).build();
-    private long ticket;
+    private long draftId;
     private long sequence;
 
     /** Runs a command in a call of its own, with the random numbers of {@link #runInPlace}. */
@@ -113,7 +113,7 @@ final class DraftingShard {
               .setTrial(trial)
               .addSteps(step);
       Reply reply = call(request(Kind.EXECUTE).setExecute(execute));
-      ticket = reply.getTicket();
+      draftId = reply.getDraftId();
       return reply.getResults(0);
     }
 
@@ -127,7 +127,7 @@ final class DraftingShard {
     }
 
     private Request.Builder request(Kind kind) {
-      return Request.newBuilder().setKind(kind).setId(id).setTicket(ticket);
+      return Request.newBuilder().setKind(kind).setId(id).setDraftId(draftId);
     }
 
     private Reply call(Request.Builder request) {

@@ -82,7 +82,7 @@ class ReceiptMutationTest {
             Schedule.REPLY_FOLLOWS_THE_DECISION, ATTEMPT, answers("log", 0), "[2, 2, default]"),
         arguments(
             Schedule.REPLY_FOLLOWS_THE_DECISION,
-            "transaction.commands.Preview",
+            "transaction.commands.ReplyPreview",
             answers("isPossible", 0),
             "closed"),
         arguments(

@@ -363,7 +363,7 @@ final class ReceiptSchedules {
   }
 
   private void decisionWaits(boolean coordinatorDies) {
-    run.calls.hold((_, kind) -> kind == Kind.COMMIT || kind == Kind.ASK);
+    run.calls.hold((_, kind) -> kind == Kind.COMMIT || kind == Kind.GET_OUTCOME);
     send(TRANSFER);
     cluster.runFor(HEARTBEAT_MS);
     if (coordinatorDies) {

@@ -63,7 +63,7 @@ class ScriptSimulationTest {
       run.send("MSET a # b # f #");
       run.awaitIdle();
       run.cluster.shards().forEach(shard -> forbidRebuilds(run, shard.leading()));
-      run.calls.hold((_, kind) -> kind == Kind.COMMIT || kind == Kind.ASK);
+      run.calls.hold((_, kind) -> kind == Kind.COMMIT || kind == Kind.GET_OUTCOME);
       run.send("APPEND a #; APPEND b #");
       run.cluster.await("no decision", run.calls::holdsAny);
       run.send("GET a");

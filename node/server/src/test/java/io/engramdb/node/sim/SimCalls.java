@@ -112,7 +112,7 @@ final class SimCalls {
     call.send();
     // This request relies on the real transport, which sends once: a copy would be refused, and
     // the coordinator would take that for an abort.
-    if (request.getKind() != Request.Kind.COMMIT_ALONE && happens(10)) {
+    if (request.getKind() != Request.Kind.COMMIT_ONE_PHASE && happens(10)) {
       cluster.schedule(random.nextLong(50 * MS), call::send);
     }
     return call.result;

@@ -14,7 +14,7 @@ import io.engramdb.node.session.ReplicaReads;
 import io.engramdb.node.shard.NodeServices;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.transaction.Transactions;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Shards;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Reply;
@@ -54,8 +54,8 @@ final class SimTransactionNode implements Shards, EndpointScope {
             (_, _, payload) -> calls.messages.send(SimSlotNode.numberOf(slots.shardId()), payload),
             shard.metrics());
     slots.publishThrough(hub);
-    Host host =
-        new Host(
+    TransactionHost host =
+        new TransactionHost(
             shard,
             scheduler,
             this,
@@ -94,7 +94,7 @@ final class SimTransactionNode implements Shards, EndpointScope {
     return transactions.handle(request);
   }
 
-  /** Whether a node has no draft, lock, bell, prepare or decision, and no memory for one. */
+  /** Whether a node has no draft, lock, wakeup, prepare or decision, and no memory for one. */
   static boolean isIdle(SimNode node) {
     Shard shard = node.shard();
     return shard.state().showsData()

@@ -101,13 +101,13 @@ class TransactionExceptionsTest {
     assertTrue(
         stages.containsAll(
             List.of(
-                "Group.start",
-                "Channel.send",
+                "JobGroup.start",
+                "Branch.send",
                 "Drafts.execute",
                 "Participant.prepare",
                 "Participant.confirm",
-                "Decisions.decide",
-                "Decisions.deliver")),
+                "TwoPhaseCommit.decide",
+                "TwoPhaseCommit.deliver")),
         stages.toString());
   }
 

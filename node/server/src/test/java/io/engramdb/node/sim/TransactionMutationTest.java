@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 class TransactionMutationTest {
   private static final String PARTICIPANT = "transaction.participant.Participant";
-  private static final String DECISIONS = "transaction.coordinator.Decisions";
+  private static final String TWO_PHASE_COMMIT = "transaction.coordinator.TwoPhaseCommit";
   private static final String DRAFTS = "transaction.participant.Drafts";
   private static final String LOCK_RULES = "transaction.participant.LockRules";
   private static final String LOCKED_KEYS = "transaction.participant.LockedKeys";
@@ -42,9 +42,9 @@ class TransactionMutationTest {
       case PREPARE_IS_LOST ->
           new Mutant(PARTICIPANT, redirects("prepare", "committed", MUTANTS), HALF);
       case DECISION_IS_LOST ->
-          new Mutant(DECISIONS, redirects("decide", "committed", MUTANTS), HALF);
+          new Mutant(TWO_PHASE_COMMIT, redirects("decide", "committed", MUTANTS), HALF);
       case LOST_DECISION_IS_ASKED_FOR ->
-          new Mutant(DECISIONS, redirects("outcomeOf", "confirmed", MUTANTS), HALF);
+          new Mutant(TWO_PHASE_COMMIT, redirects("outcomeOf", "confirmed", MUTANTS), HALF);
       case APPLIED_EFFECTS_ARE_LOST ->
           new Mutant(PARTICIPANT, redirects("apply", "committed", MUTANTS), HALF);
       case DUPLICATE_RECREATES_A_DRAFT -> new Mutant(DRAFTS, skips("execute", "nextLong"), STALE);
@@ -54,7 +54,7 @@ class TransactionMutationTest {
           new Mutant(LOCKED_KEYS, skips("examine", "isPrepared"), CYCLE);
       case REPLICA_READ_MEETS_A_PREPARED_KEY ->
           new Mutant(LOCKED_KEYS, exchanges("inLinearizableRead", "lockedOut"), CYCLE);
-      case DEPOSED_PRIMARY_IS_ASKED -> new Mutant(DECISIONS, skips("outcomeOf", "getEpoch"), HALF);
+      case DEPOSED_PRIMARY_IS_ASKED -> new Mutant(TWO_PHASE_COMMIT, skips("outcomeOf", "getEpoch"), HALF);
       case DEPOSED_PRIMARY_IS_READ ->
           new Mutant(PARTICIPANT, redirects("confirm", "confirm", MUTANTS), CYCLE);
       case READER_LOSES_ITS_LOCKS ->
@@ -78,7 +78,7 @@ class TransactionMutationTest {
       case RESTARTED_DRAFT_HAS_WRITTEN ->
           new Mutant(DRAFTS, skips("execute", "restart"), "a write has run twice");
       case READERS_OVERLAP ->
-          new Mutant("transaction.common.Locking", skips("of", "getShares"), "no progress");
+          new Mutant("transaction.common.LockMode", skips("of", "getShares"), "no progress");
       case READER_FOLLOWS_A_WAITING_WRITER ->
           new Mutant(LOCKED_KEYS, answers("queuesBehindClient", 0), "a reader has passed");
       case LISTING_MEETS_A_PREPARED_KEY ->

@@ -1,6 +1,6 @@
 package io.engramdb.node.sim;
 
-import static io.engramdb.node.transaction.v1.Request.Kind.ASK;
+import static io.engramdb.node.transaction.v1.Request.Kind.GET_OUTCOME;
 import static io.engramdb.node.transaction.v1.Request.Kind.COMMIT;
 import static io.engramdb.node.transaction.v1.Request.Kind.EXECUTE;
 import static io.engramdb.node.transaction.v1.Request.Kind.PREPARE;
@@ -134,7 +134,7 @@ final class TransactionSchedules {
 
   /** Begins a request, whose participants do not learn the decision until {@link #release}. */
   void decide(String text) {
-    calls.hold((_, kind) -> kind == COMMIT || kind == ASK);
+    calls.hold((_, kind) -> kind == COMMIT || kind == GET_OUTCOME);
     begin(text);
     await("the decision of " + text, calls::holdsAny);
   }

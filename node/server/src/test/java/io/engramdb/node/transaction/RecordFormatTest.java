@@ -12,7 +12,7 @@ import io.engramdb.node.base.Bytes;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.StateChange;
 import io.engramdb.node.shard.EffectReader;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Decision;
@@ -58,7 +58,7 @@ class RecordFormatTest {
   @Test
   void aStoredPrepareHoldsItsKeysAndEffectsUntilItIsApplied() throws IOException {
     Prepare prepare = List.copyOf(after(1).prepares().values()).getFirst();
-    assertEquals(SECOND + "-1-1", Messages.nameOf(prepare.getId()));
+    assertEquals(SECOND + "-1-1", Protos.nameOf(prepare.getId()));
     assertEquals("account1", prepare.getKeys(0).getName().toStringUtf8());
     assertEquals(
         List.of("INCR", "account1"),
@@ -72,7 +72,7 @@ class RecordFormatTest {
   @Test
   void storedDecisionsAndMovesHaveTheirDependencies() throws IOException {
     Decision decision = List.copyOf(after(3).decisions().values()).getFirst();
-    assertEquals("1".repeat(40) + "-1-18", Messages.nameOf(decision.getId()));
+    assertEquals("1".repeat(40) + "-1-18", Protos.nameOf(decision.getId()));
     assertEquals(List.of(SECOND), decision.getParticipantsList());
     TransactionRecords end = after(5);
     assertEquals(0, end.openCount(true));

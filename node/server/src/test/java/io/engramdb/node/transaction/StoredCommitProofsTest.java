@@ -2,7 +2,7 @@ package io.engramdb.node.transaction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Prepare;
 import java.util.HexFormat;
@@ -24,7 +24,7 @@ class StoredCommitProofsTest {
     records.loadRows(ROWS.stream().map(HEX::parseHex).toList());
     assertEquals(
         List.of(true), records.prepares().values().stream().map(Prepare::getShared).toList());
-    assertEquals(List.of("s-1-2"), records.commitProofs().stream().map(Messages::nameOf).toList());
+    assertEquals(List.of("s-1-2"), records.commitProofs().stream().map(Protos::nameOf).toList());
     assertEquals(ROWS, records.saveRows().stream().map(HEX::formatHex).toList());
   }
 }

@@ -18,7 +18,7 @@ import io.engramdb.node.rdb.SavedStates;
 import io.engramdb.node.rdb.ValueToRdb;
 import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.node.shard.ReplayExecutor;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Prepare;
 import io.engramdb.snapshot.archive.ArchiveException;
@@ -143,10 +143,10 @@ public final class ArchiveReplay {
   void complete(List<Prepare> decided) throws IOException {
     for (Prepare each : decided) {
       try {
-        replay.apply(each.getWrites().getEffectsList().stream().map(Messages::effectOf).toList());
+        replay.apply(each.getWrites().getEffectsList().stream().map(Protos::effectOf).toList());
       } catch (Invariant.InvariantViolation | RuntimeException e) {
         throw new IOException(
-            "transaction " + Messages.nameOf(each.getId()) + " can't be applied: " + e.getMessage(),
+            "transaction " + Protos.nameOf(each.getId()) + " can't be applied: " + e.getMessage(),
             e);
       }
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.TextFormat;
 import io.engramdb.node.base.Excerpt;
 import io.engramdb.node.config.StorageNames;
 import io.engramdb.node.restore.SnapshotSet.Member;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Decision;
@@ -58,7 +58,7 @@ final class UnsettledTransactions {
     for (AttemptId id : open) {
       String doubt = set.cut.isDecided(id) ? doubtOfCommitted(id) : doubtOfUndecided(id);
       if (doubt != null) {
-        lines.add("warning: transaction " + Messages.nameOf(id) + " " + doubt + keysOf(id));
+        lines.add("warning: transaction " + Protos.nameOf(id) + " " + doubt + keysOf(id));
       }
     }
     return lines;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.restore.Alignment.Part;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Change;
 import io.engramdb.node.transaction.v1.Command;
@@ -285,7 +285,7 @@ class AlignmentTest {
       if (parts == 1 || parts == 2) {
         boolean isOpen = set.members.stream().anyMatch(each -> each.records().openCount(true) > 0);
         assertTrue(text.contains("lacks its log records"), context);
-        assertEquals(isOpen, text.contains("transaction " + Messages.nameOf(transfer.id)), context);
+        assertEquals(isOpen, text.contains("transaction " + Protos.nameOf(transfer.id)), context);
       }
     }
   }

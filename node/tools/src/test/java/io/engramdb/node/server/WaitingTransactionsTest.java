@@ -222,8 +222,8 @@ class WaitingTransactionsTest {
                     .addAllWords(
                         Stream.of(command.split(" ", -1)).map(ByteString::copyFromUtf8).toList()));
     Execute.Builder execute = Execute.newBuilder().setSequence(1).setLocks(true).addSteps(step);
-    long ticket = handle(node, request(Kind.EXECUTE, number).setExecute(execute)).getTicket();
-    handle(node, request(Kind.PREPARE, number).setTicket(ticket).setShared(true));
+    long draftId = handle(node, request(Kind.EXECUTE, number).setExecute(execute)).getDraftId();
+    handle(node, request(Kind.PREPARE, number).setDraftId(draftId).setShared(true));
   }
 
   private Reply handle(int node, Request.Builder request) {

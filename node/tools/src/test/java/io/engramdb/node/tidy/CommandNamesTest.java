@@ -42,7 +42,7 @@ class CommandNamesTest {
           Map.entry("PartialReplay", "applies commands to only some of their keys"),
           Map.entry("Difference", "builds the commands that turn one value into another"),
           Map.entry("TimeSeriesFeature", "divides a source's TS.MADD by its keys"),
-          Map.entry("Moves", "builds the steps of a move across shards"),
+          Map.entry("ElementMoves", "builds the steps of a move across shards"),
           Map.entry("Selections", "rewrites a store as its read-only form, for the source's shard"),
           Map.entry("SourceUpdates", "builds the steps that replace a store into its own source"),
           Map.entry("TransferDump", "replaces the handler of DUMP between shards"),

@@ -10,8 +10,8 @@ import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
@@ -19,7 +19,7 @@ import io.engramdb.node.transaction.coordinator.Job;
 import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
-import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Reply.Status;
 import io.engramdb.node.transaction.v1.Request;
 import io.engramdb.node.transaction.v1.Request.Kind;
@@ -36,20 +36,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A blocking command whose keys span shards. It tries without blocking, and if it finds nothing, it
- * leaves a bell on each shard and tries again when one rings.
+ * registers a wakeup on each shard and tries again when one fires.
  */
 final class BlockedCommand {
-  /** A bell is renewed after this time, so that none outlives its coordinator for long. */
-  private static final long MAX_BELL_MS = 5_000;
+  /** A wakeup is renewed after this time, so that none outlives its coordinator for long. */
+  private static final long MAX_WAKEUP_MS = 5_000;
 
-  private static final long BELL_GRACE_MS = 1_000;
+  private static final long WAKEUP_GRACE_MS = 1_000;
   private static final long PAUSE_MS = 20;
 
   /** Fails as a {@link Job}'s result does. */
-  final CompletableFuture<Answer> result = new CompletableFuture<>();
+  final CompletableFuture<CommandResult> result = new CompletableFuture<>();
 
-  private final Host host;
-  private final Requests requests;
+  private final TransactionHost host;
+  private final RequestDispatcher requests;
   private final Age age;
   private final UnaryOperator<KeyWait> onBlocking;
   private Invocation command;
@@ -61,11 +61,11 @@ final class BlockedCommand {
   /** Ends the command instead of its next wait. */
   private @Nullable RuntimeException stopReason;
 
-  /** Completes with OK if a bell has rung, and with WAITING if none has in time. */
-  private CompletableFuture<Status> ring = new CompletableFuture<>();
+  /** Completes with OK if a wakeup has fired, and with WAITING if none has in time. */
+  private CompletableFuture<Status> wakeupStatus = new CompletableFuture<>();
 
   BlockedCommand(
-      Host host, Requests requests, Invocation command, UnaryOperator<KeyWait> onBlocking) {
+      TransactionHost host, RequestDispatcher requests, Invocation command, UnaryOperator<KeyWait> onBlocking) {
     this.host = host;
     this.requests = requests;
     this.command = command;
@@ -89,7 +89,7 @@ final class BlockedCommand {
     state = next;
   }
 
-  private void end(Answer answer) {
+  private void end(CommandResult answer) {
     enter(BlockedState.ENDED);
     result.complete(answer);
   }
@@ -116,7 +116,7 @@ final class BlockedCommand {
             : null;
     if (refusal != null) {
       enter(BlockedState.REJECTED);
-      result.complete(Answer.of(EncodedReply.error(refusal)));
+      result.complete(CommandResult.of(EncodedReply.error(refusal)));
       return;
     }
     enter(BlockedState.TRYING);
@@ -134,7 +134,7 @@ final class BlockedCommand {
 
   /** Finds a key without locks, and pops from that one alone. */
   private void tryPop() {
-    Answer none = requests.crossings.withoutData(command);
+    CommandResult none = requests.crossings.withoutData(command);
     if (none.blocked() == null) {
       end(none);
       return;
@@ -161,8 +161,8 @@ final class BlockedCommand {
         });
   }
 
-  private @Nullable JobReceipt<Answer> receiptUnless(Predicate<Answer> triesAgain) {
-    return JobReceipt.<Answer>of(
+  private @Nullable JobReceipt<CommandResult> receiptUnless(Predicate<CommandResult> triesAgain) {
+    return JobReceipt.<CommandResult>of(
         command.client(), answer -> triesAgain.test(answer) ? null : answer.forReceipt());
   }
 
@@ -187,8 +187,8 @@ final class BlockedCommand {
     requests.submit(started);
   }
 
-  private void answered(Answer answer) {
-    Answer.Blocked blocked = answer.blocked();
+  private void answered(CommandResult answer) {
+    CommandResult.Blocked blocked = answer.blocked();
     if (blocked == null) {
       end(answer);
       return;
@@ -207,13 +207,13 @@ final class BlockedCommand {
     if (stopReason != null) {
       fail(stopReason);
     } else if (host.clockMs() >= deadlineMs) {
-      end(Answer.of(Resp.nilArray(command.caller().getProtocol())));
+      end(CommandResult.of(Resp.nilArray(command.caller().getProtocol())));
     }
     return state.isFinal();
   }
 
   /** The endpoint keeps the deadline, and brings it along if it repeats the request. */
-  private long announce(Answer.Blocked blocked) {
+  private long announce(CommandResult.Blocked blocked) {
     long nowMs = host.shard().nowMs();
     long wantedMs = blocked.timeoutMs() < 0 ? Long.MAX_VALUE : nowMs + blocked.timeoutMs();
     KeyWait wait = new KeyWait(blocked.again(), 0, 0, ValueType.LIST, false, wantedMs);
@@ -221,41 +221,41 @@ final class BlockedCommand {
     return givenMs == Long.MAX_VALUE ? givenMs : host.clockMs() + (givenMs - nowMs);
   }
 
-  private void await(Answer.Blocked blocked) {
+  private void await(CommandResult.Blocked blocked) {
     enter(BlockedState.WAITING);
-    long againInMs = blocked.againInMs() < 0 ? MAX_BELL_MS : blocked.againInMs();
-    long waitMs = Math.min(deadlineMs - host.clockMs(), Math.min(againInMs, MAX_BELL_MS));
-    CompletableFuture<Status> rung = new CompletableFuture<>();
-    ring = rung;
+    long againInMs = blocked.againInMs() < 0 ? MAX_WAKEUP_MS : blocked.againInMs();
+    long waitMs = Math.min(deadlineMs - host.clockMs(), Math.min(againInMs, MAX_WAKEUP_MS));
+    CompletableFuture<Status> fired = new CompletableFuture<>();
+    wakeupStatus = fired;
     AttemptId id = requests.coordinator.newId();
-    Map<String, Bell.Builder> bells = bellsOf(blocked.lines(), waitMs);
-    bells.forEach(
-        (shard, bell) -> {
-          Request request = Messages.request(Kind.BELL, id).setBell(bell).build();
+    Map<String, Wakeup.Builder> wakeups = wakeupsOf(blocked.conditions(), waitMs);
+    wakeups.forEach(
+        (shard, wakeup) -> {
+          Request request = Protos.request(Kind.WAKEUP, id).setWakeup(wakeup).build();
           host.whenDone(
-              requests.calls.call(shard, request, waitMs + BELL_GRACE_MS),
-              reply -> rung.complete(reply.getStatus()),
+              requests.calls.call(shard, request, waitMs + WAKEUP_GRACE_MS),
+              reply -> fired.complete(reply.getStatus()),
               this::stop);
         });
-    host.scheduler().schedule(() -> rung.complete(Status.WAITING), waitMs);
-    if (bells.isEmpty()) {
-      rung.complete(Status.LOST);
+    host.scheduler().schedule(() -> fired.complete(Status.WAITING), waitMs);
+    if (wakeups.isEmpty()) {
+      fired.complete(Status.ABORTED);
     }
     requests.blocked.add(this);
     host.after(
-        rung,
+        fired,
         status -> {
           requests.blocked.remove(this);
-          Request cancel = Messages.request(Kind.ABORT, id).build();
-          for (String shard : bells.keySet()) {
-            host.inBackground(requests.calls.call(shard, cancel, BELL_GRACE_MS));
+          Request cancel = Protos.request(Kind.ABORT, id).build();
+          for (String shard : wakeups.keySet()) {
+            host.inBackground(requests.calls.call(shard, cancel, WAKEUP_GRACE_MS));
           }
           continueAfter(blocked, status);
         },
         this::fail);
   }
 
-  private void continueAfter(Answer.Blocked blocked, Status status) {
+  private void continueAfter(CommandResult.Blocked blocked, Status status) {
     if (state.isFinal() || endsInsteadOfWaiting()) {
       return;
     }
@@ -272,28 +272,28 @@ final class BlockedCommand {
   }
 
   /** None while a slot has no owner. */
-  private Map<String, Bell.Builder> bellsOf(List<Bell.Line> lines, long waitMs) {
+  private Map<String, Wakeup.Builder> wakeupsOf(List<Wakeup.Condition> conditions, long waitMs) {
     Map<String, SlotSet> owners = host.shards().owners();
-    Map<String, Bell.Builder> bells = new TreeMap<>();
-    for (Bell.Line line : lines) {
+    Map<String, Wakeup.Builder> wakeups = new TreeMap<>();
+    for (Wakeup.Condition condition : conditions) {
       String shard =
-          Attempt.ownerOf(host, owners, RequestKeys.slotOf(Messages.keyOf(line.getKey())));
+          Attempt.ownerOf(host, owners, RequestKeys.slotOf(Protos.keyOf(condition.getKey())));
       if (shard == null) {
         return Map.of();
       }
-      bells
-          .computeIfAbsent(shard, _ -> Bell.newBuilder())
+      wakeups
+          .computeIfAbsent(shard, _ -> Wakeup.newBuilder())
           .setAge(age)
           .setConsumes(!command.spec().onlyReads())
           .setWaitMs((int) waitMs)
-          .addLines(line);
+          .addConditions(condition);
     }
-    return bells;
+    return wakeups;
   }
 
   /** Ends the present wait, so that the next try finds out what has changed. */
   void wake() {
-    ring.complete(Status.OK);
+    wakeupStatus.complete(Status.OK);
   }
 
   /** Ends the command as if its time had passed, unless it is taking an element. */

@@ -8,7 +8,7 @@ enum BlockedState {
    * It runs without blocking, and may take an element. So a timeout or CLIENT UNBLOCK must wait.
    */
   TRYING,
-  /** It has found nothing, and has a bell on each shard. */
+  /** It has found nothing, and has a wakeup on each shard. */
   WAITING,
   /** It has ended because its client has lost a permission. */
   REJECTED,

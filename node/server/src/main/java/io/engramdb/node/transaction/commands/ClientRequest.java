@@ -10,7 +10,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.shard.CommandExecutor;
 import io.engramdb.node.shard.KeyLocks;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Interruption;
 import io.engramdb.node.transaction.coordinator.TransactionStats;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ final class ClientRequest implements SpanningReply {
     @Nullable CommandError writeTo(ReplyWriter reply);
   }
 
-  private final Host host;
+  private final TransactionHost host;
   private final CommandExecutor executor;
   private final TransactionStats stats;
   private final CommandSpec spec;
@@ -40,7 +40,7 @@ final class ClientRequest implements SpanningReply {
   private boolean cancelled;
 
   ClientRequest(
-      Host host, TransactionStats stats, CommandSpec spec, Args args, ClientState client) {
+      TransactionHost host, TransactionStats stats, CommandSpec spec, Args args, ClientState client) {
     this.host = host;
     this.stats = stats;
     executor = host.shard().executor();
@@ -72,7 +72,7 @@ final class ClientRequest implements SpanningReply {
     if (failure instanceof CommandError error) {
       boolean isTemporary = error.equals(KeyLocks.LOCKED) || error.code().equals("CLUSTERDOWN");
       boolean aborts = spec.isExec() && !isTemporary && !error.code().equals("CROSSSLOT");
-      output = Answer.of(EncodedReply.error(aborts ? error.asExecAbort() : error));
+      output = CommandResult.of(EncodedReply.error(aborts ? error.asExecAbort() : error));
       completion.complete(End.ANSWERED);
     } else if (failure.equals(Interruption.ABANDONED)) {
       completion.complete(End.ABANDONED);

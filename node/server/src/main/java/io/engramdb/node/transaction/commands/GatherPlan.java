@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param writes for some keys, the commands that replace storing what the handler leaves there
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record GatherPlan(Args request, byte @Nullable [] reply, Map<DatabaseKey, List<Words>> writes) {
+record GatherPlan(Args request, byte @Nullable [] reply, Map<DatabaseKey, List<RequestBuilder>> writes) {
   static GatherPlan of(Args request) {
     return new GatherPlan(request, null, Map.of());
   }
@@ -25,7 +25,7 @@ record GatherPlan(Args request, byte @Nullable [] reply, Map<DatabaseKey, List<W
     return new GatherPlan(request, EncodedReply.header(':', number), writes);
   }
 
-  GatherPlan writing(DatabaseKey key, List<Words> commands) {
+  GatherPlan writing(DatabaseKey key, List<RequestBuilder> commands) {
     return new GatherPlan(request, reply, Map.of(key, commands));
   }
 }

@@ -15,10 +15,10 @@ import io.engramdb.node.engine.value.StringValue;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.pubsub.KeyEvent;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.v1.Result;
 import io.engramdb.node.transaction.v1.Step;
@@ -43,8 +43,8 @@ final class Gathering {
   private record Run(
       byte[] reply, Map<DatabaseKey, List<Step.Builder>> results, List<DatabaseKey> more) {}
 
-  private final Host host;
-  private final Scratch scratch;
+  private final TransactionHost host;
+  private final ScratchDatabases scratch;
   private final Attempt attempt;
   private final Invocation command;
   private final Operands operands;
@@ -53,7 +53,7 @@ final class Gathering {
   private final GatherPlan unchanged;
   private final Map<DatabaseKey, Set<KeyFlag>> uses = new LinkedHashMap<>();
 
-  Gathering(Host host, Scratch scratch, Attempt attempt, Invocation command) {
+  Gathering(TransactionHost host, ScratchDatabases scratch, Attempt attempt, Invocation command) {
     this.host = host;
     this.scratch = scratch;
     this.attempt = attempt;
@@ -68,18 +68,18 @@ final class Gathering {
   }
 
   static StepRunner.Setting settingOf(Invocation command, long nowMs) {
-    ClientState client = Scratch.clientOf(command.caller(), command.database());
+    ClientState client = ScratchDatabases.clientOf(command.caller(), command.database());
     client.account = command.client().account;
     return new StepRunner.Setting(
         client, nowMs, true, command.mayBlock(), command.caller().getInScript());
   }
 
-  CompletableFuture<Answer> run() {
+  CompletableFuture<CommandResult> run() {
     List<String> shards = uses.keySet().stream().map(operands::shardOf).distinct().toList();
     if (shards.size() == 1 && command.spec().onlyReads() && !hasPatterns) {
       return attempt
-          .run(shards.getFirst(), command.step(Messages.wordsOf(command.args())), false)
-          .thenApply(Answer::of);
+          .run(shards.getFirst(), command.step(Protos.wordsOf(command.args())), false)
+          .thenApply(CommandResult::of);
     }
     return Operands.all(uses.entrySet().stream().map(use -> fetch(use.getKey(), use.getValue())))
         .thenCompose(_ -> plan())
@@ -152,14 +152,14 @@ final class Gathering {
     boolean isString = operands.summary(source).type().equals(ValueType.STRING.wireName());
     long expireAtMs = operands.expireAtMs(source);
     return operands
-        .askShard(source, new Words(isString ? "get" : "dump", source))
+        .askShard(source, new RequestBuilder(isString ? "get" : "dump", source))
         .thenApply(
             reply -> {
               if (operands.refuses(reply)) {
                 return unchanged;
               }
               operands.hold(reply.length);
-              Words write =
+              RequestBuilder write =
                   isString
                       ? Operands.setting(target, Resp.bulk(reply), expireAtMs)
                       : Operands.restoring(target, Resp.bulk(reply), expireAtMs);
@@ -167,10 +167,10 @@ final class Gathering {
             });
   }
 
-  private CompletableFuture<Answer> finish(GatherPlan plan) {
+  private CompletableFuture<CommandResult> finish(GatherPlan plan) {
     byte[] refusal = operands.refusal();
     if (refusal != null) {
-      return completedFuture(Answer.of(refusal));
+      return completedFuture(CommandResult.of(refusal));
     }
     Run run = operands.withAll(() -> execute(plan));
     if (!run.more().isEmpty()) {
@@ -181,7 +181,7 @@ final class Gathering {
     List<CompletableFuture<Result>> stored = new ArrayList<>();
     run.results()
         .forEach((key, steps) -> steps.forEach(step -> stored.add(attempt.require(key, step))));
-    return Attempt.all(stored).thenApply(_ -> Answer.of(run.reply()));
+    return Attempt.all(stored).thenApply(_ -> CommandResult.of(run.reply()));
   }
 
   private Run execute(GatherPlan plan) {
@@ -210,7 +210,7 @@ final class Gathering {
     for (DatabaseKey key : List.copyOf(scratch.changed)) {
       Entry entry = scratch.find(key);
       long expireAtMs = entry == null ? 0 : Math.max(0, scratch.expireAtMs(key, entry));
-      List<Words> writes =
+      List<RequestBuilder> writes =
           Objects.requireNonNullElseGet(plan.writes().get(key), () -> List.of(storing(key)));
       results.put(
           key,
@@ -228,21 +228,21 @@ final class Gathering {
       results
           .computeIfAbsent(event.key(), key -> List.of(command.step("type", key)))
           .getLast()
-          .addEvents(Messages.of(event));
+          .addEvents(Protos.of(event));
     }
     return results;
   }
 
-  private Words storing(DatabaseKey key) {
+  private RequestBuilder storing(DatabaseKey key) {
     Entry entry = scratch.find(key);
     if (entry == null) {
-      return new Words("del", key);
+      return new RequestBuilder("del", key);
     }
     long expireAtMs = scratch.expireAtMs(key, entry);
     if (entry.peekValue() instanceof StringValue string) {
       return Operands.setting(key, string.toArray(), expireAtMs);
     }
-    byte[] payload = Resp.bulk(operands.require(key, new Words("dump", key).toArgs()));
+    byte[] payload = Resp.bulk(operands.require(key, new RequestBuilder("dump", key).toArgs()));
     return Operands.restoring(key, payload, expireAtMs);
   }
 }

@@ -8,7 +8,7 @@ import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.engine.DatabaseKey;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.v1.Caller;
 import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Step;
@@ -28,7 +28,7 @@ public record Invocation(
     return Caller.newBuilder()
         .setClient(client.id)
         .setProtocol(client.protocol)
-        .setLibrary(Messages.wrap(client.libraryName.array()))
+        .setLibrary(Protos.wrap(client.libraryName.array()))
         .setIdentity(client.identity.get().setting())
         .setTracks(client.tracking != null && client.tracking.remembers())
         .setNoTouch(client.noTouch)
@@ -67,8 +67,8 @@ public record Invocation(
         Command.newBuilder()
             .setDatabase(key.database())
             .addWords(ByteString.copyFromUtf8(name))
-            .addWords(Messages.wrap(key.name().array()));
-    Arrays.stream(arguments).map(Messages::wrap).forEach(command::addWords);
+            .addWords(Protos.wrap(key.name().array()));
+    Arrays.stream(arguments).map(Protos::wrap).forEach(command::addWords);
     boolean tracks = caller.getTracks() && spec.has(CommandFlag.READONLY);
     Caller own = caller.toBuilder().setProtocol(2).setTracks(tracks).build();
     return Step.newBuilder().setCaller(own).setCommand(command).setInternal(true);

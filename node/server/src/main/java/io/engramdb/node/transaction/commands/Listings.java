@@ -7,8 +7,8 @@ import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.Numbers;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.commands.ScanCursor;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
@@ -34,19 +34,19 @@ final class Listings {
   Listings(Attempt attempt, Invocation command) {
     this.attempt = attempt;
     this.command = command;
-    words = Messages.wordsOf(command.args());
+    words = Protos.wordsOf(command.args());
     patternWord = command.spec().routing().patternIndex().applyAsInt(command.args());
   }
 
-  CompletableFuture<Answer> run() {
-    if (attempt.locking == Locking.NONE) {
+  CompletableFuture<CommandResult> run() {
+    if (attempt.lockMode == LockMode.NONE) {
       // Nearly any write would change the result. The next attempt takes locks.
       throw Interruption.RETRY;
     }
     if (command.database() != 0
         || (patternWord != 0 && SlotHash.fixesSlot(command.args(), patternWord))) {
       return send(attempt.ownerOf(SlotHash.slotOf(command.database(), command.args(), patternWord)))
-          .thenApply(Answer::of);
+          .thenApply(CommandResult::of);
     }
     List<String> shards = servingShards();
     return command.spec().routing().policy() == Routing.Policy.SCAN
@@ -82,9 +82,9 @@ final class Listings {
         .thenApply(Attempt::requireSuccess);
   }
 
-  private Answer merge(List<Result> results) {
+  private CommandResult merge(List<Result> results) {
     List<byte[]> replies = results.stream().map(each -> each.getReply().toByteArray()).toList();
-    return Answer.of(
+    return CommandResult.of(
         switch (command.spec().routing().merge()) {
           case SUM -> EncodedReply.header(':', replies.stream().mapToLong(Resp::number).sum());
           case CONCATENATE -> concatenate(replies);
@@ -107,13 +107,13 @@ final class Listings {
   }
 
   /** After a slot move or a failover the scan starts over, which repeats keys but misses none. */
-  private CompletableFuture<Answer> scan(List<String> shards, long cursor) {
+  private CompletableFuture<CommandResult> scan(List<String> shards, long cursor) {
     int index = (int) (cursor >>> ScanCursor.POSITION_BITS) & ((1 << SHARD_BITS) - 1);
     if (index >= shards.size()) {
       return scan(shards, 0);
     }
     long position = ScanCursor.positionOf(cursor);
-    words.set(1, Messages.wrap(Numbers.bytes(ScanCursor.verified(position))));
+    words.set(1, Protos.wrap(Numbers.bytes(ScanCursor.verified(position))));
     return send(shards.get(index))
         .thenCompose(
             result ->
@@ -122,13 +122,13 @@ final class Listings {
                     : scan(shards, 0));
   }
 
-  private Answer page(Result result, int index, int shardCount) {
+  private CommandResult page(Result result, int index, int shardCount) {
     List<byte[]> reply = EncodedReply.elements(result.getReply().toByteArray());
     byte[] digits = Resp.bulk(reply.getFirst());
     long position = ScanCursor.positionOf(Numbers.parseLong(digits, 0, digits.length));
     int next = position == 0 ? index + 1 : index;
     long cursor = next == shardCount ? 0 : cursorOf(next, position, result.getEpoch());
-    return Answer.of(
+    return CommandResult.of(
         Resp.container('*', List.of(Resp.bulkOf(Numbers.bytes(cursor)), reply.getLast())));
   }
 

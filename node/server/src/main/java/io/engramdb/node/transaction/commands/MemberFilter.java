@@ -70,7 +70,7 @@ final class MemberFilter {
   private static Args reordered(Invocation command, List<Integer> order) {
     Args args = command.args();
     int firstSource = command.keys().getLast().word() + 1 - order.size();
-    Words words = new Words(command.spec().name());
+    RequestBuilder words = new RequestBuilder(command.spec().name());
     for (int at = 1; at < args.count(); ) {
       if (at == firstSource || (at > firstSource + order.size() && args.is(at - 1, "WEIGHTS"))) {
         for (int source : order) {
@@ -140,16 +140,16 @@ final class MemberFilter {
 
   private CompletableFuture<Long> countCommon(List<DatabaseKey> keys, int atMost) {
     return operands
-        .askShard(origin, new Words("zintercard").addCounted(keys).add("LIMIT").add(atMost))
+        .askShard(origin, new RequestBuilder("zintercard").addCounted(keys).add("LIMIT").add(atMost))
         .thenApply(reply -> Resp.number(Operands.checked(reply)));
   }
 
   private CompletableFuture<Long> filterResultOf(List<DatabaseKey> together) {
     return operands
         .askShard(
-            origin, new Words(need == Need.DIFFERENCE ? "zdiff" : "zinter").addCounted(together))
+            origin, new RequestBuilder(need == Need.DIFFERENCE ? "zdiff" : "zinter").addCounted(together))
         .thenCompose(
-            reply -> Members.lookUp(operands, origin, Words.ofReply(Operands.checked(reply))))
+            reply -> MemberScores.lookUp(operands, origin, RequestBuilder.ofReply(Operands.checked(reply))))
         .thenCompose(this::filter);
   }
 
@@ -165,13 +165,13 @@ final class MemberFilter {
   }
 
   /** Returns the size of the result so far. */
-  private CompletableFuture<Long> filter(Members candidates) {
+  private CompletableFuture<Long> filter(MemberScores candidates) {
     return Attempt.all(
-            others.stream().map(key -> Members.lookUp(operands, key, candidates.names())).toList())
+            others.stream().map(key -> MemberScores.lookUp(operands, key, candidates.names())).toList())
         .thenApply(inOthers -> keep(candidates, inOthers));
   }
 
-  private long keep(Members candidates, List<Members> inOthers) {
+  private long keep(MemberScores candidates, List<MemberScores> inOthers) {
     boolean wanted = need != Need.DIFFERENCE;
     BitSet kept = new BitSet();
     IntStream.range(0, candidates.size())

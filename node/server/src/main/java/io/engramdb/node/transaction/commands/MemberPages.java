@@ -34,31 +34,31 @@ final class MemberPages {
   }
 
   /** Reads about that many members. */
-  CompletableFuture<Members> next(int count) {
-    if (Members.isSorted(operands, key)) {
-      Words range = new Words("zrange", key).add(rank).add(rank + count - 1).add("WITHSCORES");
+  CompletableFuture<MemberScores> next(int count) {
+    if (MemberScores.isSorted(operands, key)) {
+      RequestBuilder range = new RequestBuilder("zrange", key).add(rank).add(rank + count - 1).add("WITHSCORES");
       rank += count;
       hasNext = rank < operands.summary(key).elements();
-      return operands.ask(key, range).thenApply(Members::ofPairs);
+      return operands.ask(key, range).thenApply(MemberScores::ofPairs);
     }
     if (!operands.isLarge(key)) {
       hasNext = false;
       return operands
-          .ask(key, new Words("smembers", key))
-          .thenApply(reply -> Members.ofSet(Words.ofReply(Operands.checked(reply))));
+          .ask(key, new RequestBuilder("smembers", key))
+          .thenApply(reply -> MemberScores.ofSet(RequestBuilder.ofReply(Operands.checked(reply))));
     }
     return operands
-        .askShard(key, new Words("sscan", key).add(cursor).add("COUNT").add(count))
+        .askShard(key, new RequestBuilder("sscan", key).add(cursor).add("COUNT").add(count))
         .thenApply(this::scanned);
   }
 
-  private Members scanned(byte[] reply) {
+  private MemberScores scanned(byte[] reply) {
     byte[] content = Resp.content(Operands.checked(reply));
     int cursorEnd = EncodedReply.scalarEnd(content, 0);
     cursor = Resp.bulk(Arrays.copyOf(content, cursorEnd));
     hasNext = cursor[0] != '0';
     List<byte[]> names = new ArrayList<>();
-    for (byte[] name : Words.ofReply(Arrays.copyOfRange(content, cursorEnd, content.length))) {
+    for (byte[] name : RequestBuilder.ofReply(Arrays.copyOfRange(content, cursorEnd, content.length))) {
       if (recentHashes.add(Xxh3.hash64(name, name.length))) {
         names.add(name);
       }
@@ -66,6 +66,6 @@ final class MemberPages {
         recentHashes.removeFirst();
       }
     }
-    return Members.ofSet(names);
+    return MemberScores.ofSet(names);
   }
 }

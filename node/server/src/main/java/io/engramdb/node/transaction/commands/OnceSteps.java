@@ -5,8 +5,8 @@ import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.OnceMarker;
 import io.engramdb.node.command.OnceRequest;
 import io.engramdb.node.engine.DatabaseKey;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.v1.Result;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param command the ONCE
  */
-record OnceSteps(Host host, OnceRequest request, Invocation command) {
+record OnceSteps(TransactionHost host, OnceRequest request, Invocation command) {
   /** The marker shares its shard's size limit with the other changes, and travels twice. */
   private static final int LIMIT_DIVISOR = 4;
 
@@ -29,7 +29,7 @@ record OnceSteps(Host host, OnceRequest request, Invocation command) {
    *
    * @param isDuplicate whether the key holds the marker of the same commands
    */
-  record Found(Answer reply, boolean isDuplicate) {}
+  record Found(CommandResult reply, boolean isDuplicate) {}
 
   private DatabaseKey key() {
     return command.keys().getFirst().key();
@@ -50,14 +50,14 @@ record OnceSteps(Host host, OnceRequest request, Invocation command) {
     }
     try {
       byte[] reply = host.encode(protocol(), writer -> request.answer(Resp.bulk(value), writer));
-      return new Found(Answer.of(reply), true);
+      return new Found(CommandResult.of(reply), true);
     } catch (CommandError refusal) {
       return refused(refusal);
     }
   }
 
   private static Found refused(CommandError refusal) {
-    return new Found(Answer.of(EncodedReply.error(refusal.asExecAbort())), false);
+    return new Found(CommandResult.of(EncodedReply.error(refusal.asExecAbort())), false);
   }
 
   private int protocol() {
@@ -73,6 +73,6 @@ record OnceSteps(Host host, OnceRequest request, Invocation command) {
     }
     return attempt.require(
         key(),
-        command.step(Messages.wordsOf(request.markerCommand(protocol(), kept.toByteArray()))));
+        command.step(Protos.wordsOf(request.markerCommand(protocol(), kept.toByteArray()))));
   }
 }

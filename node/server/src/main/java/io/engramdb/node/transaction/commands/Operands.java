@@ -18,11 +18,11 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ModuleTypes;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
-import io.engramdb.node.transaction.common.Room;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.TransactionEviction;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
 import io.engramdb.node.transaction.v1.Step;
@@ -58,14 +58,14 @@ final class Operands {
 
   final Invocation command;
 
-  private final Host host;
-  private final Scratch scratch;
+  private final TransactionHost host;
+  private final ScratchDatabases scratch;
   private final Attempt attempt;
   private final Set<DatabaseKey> requested = new HashSet<>();
   private final Map<DatabaseKey, Operand> existing = new LinkedHashMap<>();
   private byte @Nullable [] refusal;
 
-  Operands(Host host, Scratch scratch, Attempt attempt, Invocation command) {
+  Operands(TransactionHost host, ScratchDatabases scratch, Attempt attempt, Invocation command) {
     this.host = host;
     this.scratch = scratch;
     this.attempt = attempt;
@@ -137,7 +137,7 @@ final class Operands {
 
   private CompletableFuture<?> fetchExpiry(DatabaseKey key) {
     requested.add(key);
-    return ask(key, new Words("pexpiretime", key))
+    return ask(key, new RequestBuilder("pexpiretime", key))
         .thenAccept(
             reply -> {
               if (Resp.number(reply) >= Entry.NO_EXPIRY) {
@@ -148,11 +148,11 @@ final class Operands {
 
   CompletableFuture<?> fetchType(DatabaseKey key) {
     requested.add(key);
-    return ask(key, new Words("type", key))
+    return ask(key, new RequestBuilder("type", key))
         .thenApply(Resp::line)
         .thenAccept(
             type -> {
-              if (!type.equals(Moves.NO_TYPE)) {
+              if (!type.equals(ElementMoves.NO_TYPE)) {
                 found(key).type = type;
               }
             });
@@ -205,7 +205,7 @@ final class Operands {
   }
 
   /** Runs a read of one key, here if its value is small and has been fetched. */
-  CompletableFuture<byte[]> ask(DatabaseKey key, Words read) {
+  CompletableFuture<byte[]> ask(DatabaseKey key, RequestBuilder read) {
     byte[] payload = exists(key) ? get(key).payload : null;
     return payload != null && payload.length <= SMALL_BYTES
         ? completedFuture(withValue(key, () -> run(key.database(), read.toArgs())))
@@ -215,7 +215,7 @@ final class Operands {
   /**
    * Runs a read on a key's shard. A caller that keeps the reply must count it with {@link #hold}.
    */
-  CompletableFuture<byte[]> askShard(DatabaseKey key, Words read) {
+  CompletableFuture<byte[]> askShard(DatabaseKey key, RequestBuilder read) {
     Step.Builder step = step(key, read);
     if (exists(key) && get(key).summary != null) {
       // The first fetch has counted as the command's access.
@@ -238,9 +238,9 @@ final class Operands {
     attempt.hold(bytes);
   }
 
-  Step.Builder step(DatabaseKey key, Words words) {
+  Step.Builder step(DatabaseKey key, RequestBuilder words) {
     Step.Builder step = command.step("", key);
-    step.getCommandBuilder().clearWords().addAllWords(Messages.wordsOf(words.toArgs()));
+    step.getCommandBuilder().clearWords().addAllWords(Protos.wordsOf(words.toArgs()));
     return step;
   }
 
@@ -257,7 +257,7 @@ final class Operands {
       operand.excerpt = new ArrayList<>();
     }
     if (!arguments.isEmpty()) {
-      operand.excerpt.add(new Words(write, key).addAll(arguments).toArgs());
+      operand.excerpt.add(new RequestBuilder(write, key).addAll(arguments).toArgs());
       hold(arguments.stream().mapToLong(word -> word.length + 1L).sum());
     }
   }
@@ -284,7 +284,7 @@ final class Operands {
     try {
       return scratch.use(work);
     } catch (CommandError error) {
-      throw Room.afterFailure(host, error, requested) ? Interruption.RETRY : error;
+      throw TransactionEviction.afterFailure(host, error, requested) ? Interruption.RETRY : error;
     }
   }
 
@@ -304,16 +304,16 @@ final class Operands {
     require(key, restoring(key, requireNonNull(operand.payload), operand.expireAtMs).toArgs());
   }
 
-  static Words restoring(DatabaseKey key, byte[] payload, long expireAtMs) {
-    return new Words("restore", key)
+  static RequestBuilder restoring(DatabaseKey key, byte[] payload, long expireAtMs) {
+    return new RequestBuilder("restore", key)
         .add(expireAtMs == Entry.NO_EXPIRY ? 0 : expireAtMs)
         .add(payload)
         .add("REPLACE")
         .add("ABSTTL");
   }
 
-  static Words setting(DatabaseKey key, byte[] string, long expireAtMs) {
-    Words set = new Words("set", key).add(string);
+  static RequestBuilder setting(DatabaseKey key, byte[] string, long expireAtMs) {
+    RequestBuilder set = new RequestBuilder("set", key).add(string);
     return expireAtMs == Entry.NO_EXPIRY ? set : set.add("PXAT").add(expireAtMs);
   }
 
@@ -342,7 +342,7 @@ final class Operands {
   private byte[] run(int database, Args request) {
     CommandSpec spec =
         TransferDump.replacing(requireNonNull(host.shard().commandTable().resolve(request)), 0);
-    ClientState client = Scratch.clientOf(command.caller(), database);
+    ClientState client = ScratchDatabases.clientOf(command.caller(), database);
     client.protocol = 2;
     StepRunner.Setting setting =
         new StepRunner.Setting(

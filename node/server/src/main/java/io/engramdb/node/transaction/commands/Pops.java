@@ -2,7 +2,7 @@ package io.engramdb.node.transaction.commands;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.RequestKeys.Use;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ final class Pops {
   private Pops() {}
 
   /** {@code none} is the answer if no key exists. */
-  static CompletableFuture<Answer> run(Attempt attempt, Invocation command, Answer none) {
+  static CompletableFuture<CommandResult> run(Attempt attempt, Invocation command, CommandResult none) {
     return firstFound(attempt, command)
         .thenCompose(
             found ->
@@ -31,7 +31,7 @@ final class Pops {
         .thenApply(
             types ->
                 IntStream.range(0, keys.size())
-                    .filter(i -> !types.get(i).equals(Moves.NO_TYPE))
+                    .filter(i -> !types.get(i).equals(ElementMoves.NO_TYPE))
                     .mapToObj(keys::get)
                     .findFirst());
   }
@@ -43,15 +43,15 @@ final class Pops {
   }
 
   /** Runs the command with only that key, and without blocking. */
-  static CompletableFuture<Answer> popFrom(Attempt attempt, Invocation command, Use key) {
+  static CompletableFuture<CommandResult> popFrom(Attempt attempt, Invocation command, Use key) {
     List<Use> keys = command.keys();
-    List<ByteString> all = Messages.wordsOf(command.args());
+    List<ByteString> all = Protos.wordsOf(command.args());
     List<ByteString> words = new ArrayList<>(all.subList(0, keys.getFirst().word()));
     if (command.spec().keys().getFirst().keyCountPlace() >= 0) {
       words.set(words.size() - 1, ByteString.copyFromUtf8("1"));
     }
     words.add(all.get(key.word()));
     words.addAll(all.subList(keys.getLast().word() + 1, all.size()));
-    return attempt.run(key.key(), command.step(words).setMayBlock(false)).thenApply(Answer::of);
+    return attempt.run(key.key(), command.step(words).setMayBlock(false)).thenApply(CommandResult::of);
   }
 }

@@ -16,7 +16,7 @@ import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.CommandExecutor;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.JobReceipt;
@@ -33,20 +33,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of a client's transaction. Those that use data or publish run in the attempt. The
- * others run on the coordinator once that has committed, or before it in a {@link Preview}.
+ * others run on the coordinator once that has committed, or before it in a {@link ReplyPreview}.
  */
 final class QueuedCommands {
 
   /** What an attempt has made of the transaction. */
   sealed interface Result {
-    @Nullable Preview preview();
+    @Nullable ReplyPreview preview();
   }
 
   /** Its commands have run. Those that use data have these answers. */
-  private record Ran(List<Answer> answers, @Nullable Preview preview) implements Result {}
+  private record Ran(List<CommandResult> answers, @Nullable ReplyPreview preview) implements Result {}
 
   /** None has run. Only a duplicate has a preview. */
-  private record Skipped(Answer reply, @Nullable Preview preview) implements Result {}
+  private record Skipped(CommandResult reply, @Nullable ReplyPreview preview) implements Result {}
 
   /** A command, and the refusal that replaces it if the client's permissions have changed. */
   private record Item(Invocation command, @Nullable CommandError refusal) {
@@ -60,8 +60,8 @@ final class QueuedCommands {
     }
   }
 
-  private final Host host;
-  private final Crossings crossings;
+  private final TransactionHost host;
+  private final CrossShardCommands crossings;
   private final ClientState client;
   private final Caller caller;
   private final List<Item> items = new ArrayList<>();
@@ -70,7 +70,7 @@ final class QueuedCommands {
   private final @Nullable OnceSteps once;
 
   /** Takes the commands from the client, whose watches stay until {@link #write}. */
-  QueuedCommands(Host host, Crossings crossings, ClientState client) {
+  QueuedCommands(TransactionHost host, CrossShardCommands crossings, ClientState client) {
     this.host = host;
     this.crossings = crossings;
     this.client = client;
@@ -138,7 +138,7 @@ final class QueuedCommands {
   }
 
   boolean runsInSteps() {
-    return once != null || !watched.isEmpty() || dataCommands().anyMatch(Crossings::runsInSteps);
+    return once != null || !watched.isEmpty() || dataCommands().anyMatch(CrossShardCommands::runsInSteps);
   }
 
   int scriptCount() {
@@ -160,14 +160,14 @@ final class QueuedCommands {
 
   CompletableFuture<Result> run(Attempt attempt) {
     CompletableFuture<Optional<Result>> skipped = attempt.inOrder(true, () -> checkGuards(attempt));
-    List<CompletableFuture<Answer>> answers = new ArrayList<>();
+    List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
     for (Invocation command : dataCommands().toList()) {
       answers.add(
           attempt.inOrder(
-              Crossings.runsInSteps(command),
+              CrossShardCommands.runsInSteps(command),
               () ->
                   skipped.join().isPresent()
-                      ? CompletableFuture.completedFuture(Answer.of(new byte[0]))
+                      ? CompletableFuture.completedFuture(CommandResult.of(new byte[0]))
                       : crossings.run(attempt, command)));
     }
     CompletableFuture<Result> result =
@@ -182,7 +182,7 @@ final class QueuedCommands {
 
   /** Returns the result if a marker or a broken watch keeps the commands from running. */
   private CompletableFuture<Optional<Result>> checkGuards(Attempt attempt) {
-    Result nil = new Skipped(Answer.of(Resp.nilArray(caller.getProtocol())), null);
+    Result nil = new Skipped(CommandResult.of(Resp.nilArray(caller.getProtocol())), null);
     CompletableFuture<Optional<Result>> byWatches =
         attempt
             .checkWatches(watched, caller)
@@ -206,16 +206,16 @@ final class QueuedCommands {
   }
 
   /** Null if nobody needs the reply before the decision, or if a command may only run after it. */
-  private @Nullable Preview preview(Attempt attempt) {
+  private @Nullable ReplyPreview preview(Attempt attempt) {
     if (once == null && client.receipts == null) {
       return null;
     }
     List<Invocation> commands =
         items.stream().filter(Item::isWithoutData).map(Item::command).toList();
-    if (!commands.stream().map(Invocation::spec).allMatch(Preview::isPossible)) {
+    if (!commands.stream().map(Invocation::spec).allMatch(ReplyPreview::isPossible)) {
       return null;
     }
-    Preview preview = Preview.of(commands, client, crossings);
+    ReplyPreview preview = ReplyPreview.of(commands, client, crossings);
     preview.replies().forEach(each -> attempt.hold(each.reply().length));
     return preview;
   }
@@ -226,7 +226,7 @@ final class QueuedCommands {
   }
 
   private JobReceipt.Reply forReceipt(Result result) {
-    Preview preview = result.preview();
+    ReplyPreview preview = result.preview();
     return new JobReceipt.Reply(piecesOf(result), preview == null ? null : preview.settings());
   }
 
@@ -234,12 +234,12 @@ final class QueuedCommands {
   private @Nullable List<byte[]> piecesOf(Result result) {
     return switch (result) {
       case Skipped skipped -> List.of(skipped.reply().reply());
-      case Ran(List<Answer> answers, Preview preview) ->
+      case Ran(List<CommandResult> answers, ReplyPreview preview) ->
           preview == null ? null : piecesOf(answers.iterator(), preview.replies().iterator());
     };
   }
 
-  private List<byte[]> piecesOf(Iterator<Answer> withData, Iterator<Answer> withoutData) {
+  private List<byte[]> piecesOf(Iterator<CommandResult> withData, Iterator<CommandResult> withoutData) {
     List<byte[]> pieces = new ArrayList<>(List.of(EncodedReply.header('*', items.size())));
     for (Item item : items) {
       CommandError refusal = item.refusal();
@@ -255,7 +255,7 @@ final class QueuedCommands {
   ClientRequest.Output outputOf(Result result) {
     return reply -> {
       if (result instanceof Skipped skipped) {
-        Preview preview = skipped.preview();
+        ReplyPreview preview = skipped.preview();
         if (preview != null) {
           // The reply tells the client that its SELECTs have run on this connection.
           preview.settings().applyTo(client);
@@ -269,14 +269,14 @@ final class QueuedCommands {
 
   /** Writes the reply of EXEC, and runs the remaining commands in their places. */
   private void write(Ran ran, ReplyWriter reply) {
-    Preview preview = ran.preview();
-    Iterator<Answer> withData = ran.answers().iterator();
-    Iterator<Answer> previewed =
-        (preview == null ? List.<Answer>of() : preview.replies()).iterator();
+    ReplyPreview preview = ran.preview();
+    Iterator<CommandResult> withData = ran.answers().iterator();
+    Iterator<CommandResult> previewed =
+        (preview == null ? List.<CommandResult>of() : preview.replies()).iterator();
     reply.array(items.size());
     for (Item item : items) {
       Invocation command = item.command();
-      Answer early = item.isWithoutData() && previewed.hasNext() ? previewed.next() : null;
+      CommandResult early = item.isWithoutData() && previewed.hasNext() ? previewed.next() : null;
       CommandError refusal = item.refusal();
       if (refusal != null) {
         reply.error(refusal);
@@ -291,7 +291,7 @@ final class QueuedCommands {
     }
   }
 
-  private void write(Invocation command, Answer answer, ReplyWriter reply) {
+  private void write(Invocation command, CommandResult answer, ReplyWriter reply) {
     CommandExecutor executor = host.shard().executor();
     int mark = reply.mark();
     CommandError error = answer.writeTo(reply);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs a script or function within an attempt. */
 public interface ScriptRunner {
   /** What a script has left to do after the commit. */
-  interface Journal {
+  interface CallReport {
     /** The script's reply, if that is an error. */
     @Nullable CommandError failure();
 
@@ -22,8 +22,8 @@ public interface ScriptRunner {
    *
    * @param crossings runs a command with keys in the attempt
    */
-  CompletableFuture<Answer> run(
+  CompletableFuture<CommandResult> run(
       Attempt attempt,
       Invocation command,
-      Function<Invocation, CompletableFuture<Answer>> crossings);
+      Function<Invocation, CompletableFuture<CommandResult>> crossings);
 }

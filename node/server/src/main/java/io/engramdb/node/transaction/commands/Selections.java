@@ -16,10 +16,10 @@ final class Selections {
   static CompletableFuture<GatherPlan> range(Operands operands) {
     Args args = operands.command.args();
     // BYLEX allows no WITHSCORES, so the scores are looked up afterwards.
-    return select(operands, new Words("zrange").addAll(args, 2, args.count()))
+    return select(operands, new RequestBuilder("zrange").addAll(args, 2, args.count()))
         .thenApply(
             _ ->
-                GatherPlan.of(new Words("zrangestore").addAll(args, 1, 3).add(0).add(-1).toArgs()));
+                GatherPlan.of(new RequestBuilder("zrangestore").addAll(args, 1, 3).add(0).add(-1).toArgs()));
   }
 
   /** Fetches the members that a search may name as its center, without which it would fail. */
@@ -32,13 +32,13 @@ final class Selections {
             .filter(at -> byMember ? at == 2 : args.is(at - 1, "FROMMEMBER"))
             .mapToObj(args::copy)
             .toList();
-    return fetchMembers(operands, Members.isSorted(operands, source) ? centers : List.of());
+    return fetchMembers(operands, MemberScores.isSorted(operands, source) ? centers : List.of());
   }
 
   /** A valid GEOSEARCHSTORE, GEORADIUS or GEORADIUSBYMEMBER. */
   static CompletableFuture<GatherPlan> area(Operands operands) {
     Args args = operands.command.args();
-    Words read =
+    RequestBuilder read =
         switch (operands.command.spec().name()) {
           case "georadius" -> radiusWithoutStore("georadius_ro", args, 6);
           case "georadiusbymember" -> radiusWithoutStore("georadiusbymember_ro", args, 5);
@@ -47,8 +47,8 @@ final class Selections {
     return select(operands, read).thenApply(_ -> GatherPlan.of(args));
   }
 
-  private static Words radiusWithoutStore(String name, Args args, int firstOption) {
-    Words read = new Words(name).addAll(args, 1, firstOption);
+  private static RequestBuilder radiusWithoutStore(String name, Args args, int firstOption) {
+    RequestBuilder read = new RequestBuilder(name).addAll(args, 1, firstOption);
     for (int at = firstOption; at < args.count(); at++) {
       if (args.is(at, "STORE") || args.is(at, "STOREDIST")) {
         at++;
@@ -59,8 +59,8 @@ final class Selections {
     return read;
   }
 
-  private static Words searchWithoutStore(Args args) {
-    Words read = new Words("geosearch").add(args.copy(2));
+  private static RequestBuilder searchWithoutStore(Args args) {
+    RequestBuilder read = new RequestBuilder("geosearch").add(args.copy(2));
     for (int at = 3; at < args.count(); at++) {
       if (args.is(at, "FROMMEMBER")) {
         read.add(args.copy(at++)).add(args.copy(at));
@@ -71,17 +71,17 @@ final class Selections {
     return read;
   }
 
-  private static CompletableFuture<?> select(Operands operands, Words read) {
+  private static CompletableFuture<?> select(Operands operands, RequestBuilder read) {
     return operands
         .askShard(operands.sources().getFirst(), read)
         .thenCompose(
             reply ->
-                fetchMembers(operands, operands.refuses(reply) ? List.of() : Words.ofReply(reply)));
+                fetchMembers(operands, operands.refuses(reply) ? List.of() : RequestBuilder.ofReply(reply)));
   }
 
   private static CompletableFuture<?> fetchMembers(Operands operands, List<byte[]> names) {
     DatabaseKey source = operands.sources().getFirst();
-    return Members.lookUp(operands, source, names)
+    return MemberScores.lookUp(operands, source, names)
         .thenAccept(members -> members.addTo(operands, source, _ -> true));
   }
 }

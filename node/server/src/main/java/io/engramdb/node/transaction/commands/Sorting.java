@@ -22,10 +22,10 @@ final class Sorting {
   private final DatabaseKey source;
 
   /** The request without GET and STORE. */
-  private final Words selection;
+  private final RequestBuilder selection;
 
   /** The request with only GET and STORE, for elements that are already selected. */
-  private final Words projection;
+  private final RequestBuilder projection;
 
   private final List<SortPattern> gets = new ArrayList<>();
   private @Nullable SortPattern by;
@@ -34,8 +34,8 @@ final class Sorting {
     this.operands = operands;
     args = operands.command.args();
     source = operands.sources().getFirst();
-    selection = new Words("sort_ro", source);
-    projection = new Words(operands.command.spec().name(), source).add("BY").add("nosort");
+    selection = new RequestBuilder("sort_ro", source);
+    projection = new RequestBuilder(operands.command.spec().name(), source).add("BY").add("nosort");
     parseOptions();
   }
 
@@ -80,7 +80,7 @@ final class Sorting {
           .thenCompose(this::project)
           .thenApply(_ -> GatherPlan.of(projection.toArgs()));
     }
-    Words all = new Words("sort_ro", source).add("BY").add("nosort");
+    RequestBuilder all = new RequestBuilder("sort_ro", source).add("BY").add("nosort");
     return operands
         .fetchLarge(List.of(source))
         .thenCompose(_ -> fetchNamedBy(by == null ? List.of() : List.of(by), all))
@@ -89,17 +89,17 @@ final class Sorting {
   }
 
   private CompletableFuture<?> project(byte[] selected) {
-    List<byte[]> elements = operands.refuses(selected) ? List.of() : Words.ofReply(selected);
+    List<byte[]> elements = operands.refuses(selected) ? List.of() : RequestBuilder.ofReply(selected);
     operands.beginExcerpt(source, ValueType.LIST.wireName());
     operands.extendExcerpt(source, "rpush", elements);
     return fetchNamed(gets, elements);
   }
 
   /** If the read fails, so will the handler. */
-  private CompletableFuture<?> fetchNamedBy(List<SortPattern> patterns, Words read) {
+  private CompletableFuture<?> fetchNamedBy(List<SortPattern> patterns, RequestBuilder read) {
     byte[] reply = patterns.isEmpty() ? null : operands.evaluate(read.toArgs());
     return fetchNamed(
-        patterns, reply == null || EncodedReply.isError(reply) ? List.of() : Words.ofReply(reply));
+        patterns, reply == null || EncodedReply.isError(reply) ? List.of() : RequestBuilder.ofReply(reply));
   }
 
   private CompletableFuture<?> fetchNamed(List<SortPattern> patterns, List<byte[]> elements) {
@@ -119,7 +119,7 @@ final class Sorting {
   }
 
   private CompletableFuture<?> fetch(DatabaseKey key, byte @Nullable [] field) {
-    Words read = field == null ? new Words("get", key) : new Words("hget", key).add(field);
+    RequestBuilder read = field == null ? new RequestBuilder("get", key) : new RequestBuilder("hget", key).add(field);
     return operands
         .fetchType(key)
         .thenAcceptBoth(

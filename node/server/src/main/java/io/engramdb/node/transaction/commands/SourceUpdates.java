@@ -47,7 +47,7 @@ final class SourceUpdates {
   private static boolean changesLittle(Operands operands) {
     DatabaseKey target = targetOf(operands);
     return isLargeSourceOnce(operands)
-        && Members.isSorted(operands, target)
+        && MemberScores.isSorted(operands, target)
             == (operands.command.spec().group() == CommandGroup.SORTED_SET)
         && 2
                 * otherSources(operands).stream()
@@ -71,7 +71,7 @@ final class SourceUpdates {
     DatabaseKey target = targetOf(operands);
     return operands
         .fetchLarge(otherSources(operands))
-        .thenCompose(_ -> Members.lookUp(operands, target, unionOfOthers(operands).names()))
+        .thenCompose(_ -> MemberScores.lookUp(operands, target, unionOfOthers(operands).names()))
         .thenApply(
             old -> {
               List<byte[]> removed =
@@ -81,7 +81,7 @@ final class SourceUpdates {
                       .toList();
               return updating(
                   operands,
-                  Members.isSorted(operands, target) ? "zrem" : "srem",
+                  MemberScores.isSorted(operands, target) ? "zrem" : "srem",
                   removed,
                   -removed.size());
             });
@@ -99,8 +99,8 @@ final class SourceUpdates {
         || (weights > 0 && parse(args.copy(weights + operands.sources().indexOf(target))) != 1)) {
       return withWholeValues(operands);
     }
-    Members added = unionOfOthers(operands);
-    return Members.lookUp(operands, target, added.names())
+    MemberScores added = unionOfOthers(operands);
+    return MemberScores.lookUp(operands, target, added.names())
         .thenApply(old -> adding(operands, added, old, function));
   }
 
@@ -119,17 +119,17 @@ final class SourceUpdates {
   }
 
   /** The destination adds nothing, because its placeholder is empty. */
-  private static Members unionOfOthers(Operands operands) {
+  private static MemberScores unionOfOthers(Operands operands) {
     Args args = operands.command.args();
-    Words union =
-        new Words("zunion")
+    RequestBuilder union =
+        new RequestBuilder("zunion")
             .addCounted(operands.sources())
             .addAll(args, firstOption(operands), args.count());
-    return Members.ofPairs(operands.evaluate(union.add("WITHSCORES").toArgs()));
+    return MemberScores.ofPairs(operands.evaluate(union.add("WITHSCORES").toArgs()));
   }
 
-  private static GatherPlan adding(Operands operands, Members added, Members old, String function) {
-    boolean sorted = Members.isSorted(operands, targetOf(operands));
+  private static GatherPlan adding(Operands operands, MemberScores added, MemberScores old, String function) {
+    boolean sorted = MemberScores.isSorted(operands, targetOf(operands));
     List<byte[]> arguments = new ArrayList<>();
     int growth = 0;
     for (int i = 0; i < added.size(); i++) {
@@ -169,19 +169,19 @@ final class SourceUpdates {
     DatabaseKey target = targetOf(operands);
     // For the right events, the handler needs only some result that is not empty.
     otherSources(operands).forEach(key -> operands.beginExcerpt(key, operands.summary(key).type()));
-    Members.ofSet(List.of(new byte[0])).addTo(operands, target, _ -> true);
+    MemberScores.ofSet(List.of(new byte[0])).addTo(operands, target, _ -> true);
     // A store breaks watches and invalidates caches even if it changes no member.
-    Words change =
+    RequestBuilder change =
         arguments.isEmpty()
-            ? new Words("pexpireat", target).add(FAR_FUTURE_MS)
-            : new Words(write, target).addAll(arguments);
+            ? new RequestBuilder("pexpireat", target).add(FAR_FUTURE_MS)
+            : new RequestBuilder(write, target).addAll(arguments);
     return storing(operands, change).answering((long) operands.summary(target).elements() + growth);
   }
 
-  private static GatherPlan storing(Operands operands, Words change) {
+  private static GatherPlan storing(Operands operands, RequestBuilder change) {
     DatabaseKey target = targetOf(operands);
     return GatherPlan.of(operands.command.args())
-        .writing(target, List.of(change, new Words("persist", target)));
+        .writing(target, List.of(change, new RequestBuilder("persist", target)));
   }
 
   /** BITOP. Some operations keep the bytes beyond the end of the other sources. */
@@ -198,15 +198,15 @@ final class SourceUpdates {
     }
     long headBytes = Math.max(1, Resp.number(operands.evaluate(args)));
     return operands
-        .askShard(target, new Words("getrange", target).add(0).add(headBytes - 1))
+        .askShard(target, new RequestBuilder("getrange", target).add(0).add(headBytes - 1))
         .thenCombine(
-            operands.askShard(target, new Words("strlen", target)),
+            operands.askShard(target, new RequestBuilder("strlen", target)),
             (head, length) -> {
               operands.extendExcerpt(target, "set", List.of(Resp.bulk(head)));
-              byte[] result = operands.evaluate(args, new Words("get", target).toArgs());
+              byte[] result = operands.evaluate(args, new RequestBuilder("get", target).toArgs());
               return Resp.isNil(result)
                   ? GatherPlan.of(args)
-                  : storing(operands, new Words("setrange", target).add(0).add(Resp.bulk(result)))
+                  : storing(operands, new RequestBuilder("setrange", target).add(0).add(Resp.bulk(result)))
                       .answering(Math.max(headBytes, Resp.number(length)));
             });
   }

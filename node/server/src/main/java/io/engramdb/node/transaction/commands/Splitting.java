@@ -5,7 +5,7 @@ import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Crossing;
 import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyGroups;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.v1.Result;
@@ -35,7 +35,7 @@ final class Splitting {
     groups = KeyGroups.of(command.spec(), command.args());
   }
 
-  CompletableFuture<Answer> run() {
+  CompletableFuture<CommandResult> run() {
     split();
     if (command.spec().crossing().way() == Crossing.Way.SPLIT) {
       return runParts();
@@ -44,22 +44,22 @@ final class Splitting {
   }
 
   /** Answers with the first error of a trial, or else runs the command. */
-  static CompletableFuture<Answer> unlessFailed(
-      List<Result> trials, Supplier<CompletableFuture<Answer>> command) {
-    Answer error = firstError(trials);
+  static CompletableFuture<CommandResult> unlessFailed(
+      List<Result> trials, Supplier<CompletableFuture<CommandResult>> command) {
+    CommandResult error = firstError(trials);
     return error == null ? command.get() : CompletableFuture.completedFuture(error);
   }
 
-  static @Nullable Answer firstError(List<Result> results) {
+  static @Nullable CommandResult firstError(List<Result> results) {
     return results.stream()
-        .map(Answer::of)
+        .map(CommandResult::of)
         .filter(answer -> EncodedReply.isError(answer.reply()))
         .findFirst()
         .orElse(null);
   }
 
   private void split() {
-    List<ByteString> words = Messages.wordsOf(command.args());
+    List<ByteString> words = Protos.wordsOf(command.args());
     Map<Object, Part> byTarget = new HashMap<>();
     for (int key = 0; key < groups.count(); key++) {
       int first = groups.first() + key * groups.step();
@@ -89,20 +89,20 @@ final class Splitting {
             .toList());
   }
 
-  private CompletableFuture<Answer> runParts() {
+  private CompletableFuture<CommandResult> runParts() {
     return send(false).thenApply(this::merge);
   }
 
-  private Answer merge(List<Result> results) {
+  private CommandResult merge(List<Result> results) {
     if (!command.spec().onlyReads()) {
       results.forEach(Attempt::requireSuccess);
     }
-    Answer error = firstError(results);
+    CommandResult error = firstError(results);
     if (error != null) {
       return error;
     }
     List<byte[]> replies = results.stream().map(each -> each.getReply().toByteArray()).toList();
-    return Answer.of(
+    return CommandResult.of(
         switch (command.spec().routing().merge()) {
           case FIRST -> replies.getFirst();
           case SUM -> EncodedReply.header(':', replies.stream().mapToLong(Resp::number).sum());

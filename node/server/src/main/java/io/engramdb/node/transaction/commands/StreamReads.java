@@ -3,10 +3,10 @@ package io.engramdb.node.transaction.commands;
 import com.google.protobuf.ByteString;
 import io.engramdb.node.cluster.RequestKeys.Use;
 import io.engramdb.node.engine.value.ValueType;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
-import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Result;
 import io.engramdb.node.transaction.v1.Wait;
@@ -25,7 +25,7 @@ final class StreamReads {
     this.attempt = attempt;
     this.command = command;
     keys = command.keys();
-    words = Messages.wordsOf(command.args());
+    words = Protos.wordsOf(command.args());
   }
 
   /** Whether each key has an id. The parts find all other errors, in the order of one server. */
@@ -34,7 +34,7 @@ final class StreamReads {
     return keys.getLast().word() + keys.size() == command.args().count() - 1;
   }
 
-  static CompletableFuture<Answer> run(Attempt attempt, Invocation command) {
+  static CompletableFuture<CommandResult> run(Attempt attempt, Invocation command) {
     StreamReads reads = new StreamReads(attempt, command);
     if (command.spec().onlyReads()) {
       return reads.send(false).thenApply(reads::merge);
@@ -58,8 +58,8 @@ final class StreamReads {
     return Attempt.all(results);
   }
 
-  private Answer merge(List<Result> results) {
-    Answer error = Splitting.firstError(results);
+  private CommandResult merge(List<Result> results) {
+    CommandResult error = Splitting.firstError(results);
     if (error != null) {
       return error;
     }
@@ -74,21 +74,21 @@ final class StreamReads {
             .map(Resp::content)
             .toList();
     int protocol = command.caller().getProtocol();
-    return Answer.of(
+    return CommandResult.of(
         streams.isEmpty()
             ? Resp.nilArray(protocol)
             : Resp.container(protocol == 3 ? '%' : '*', streams));
   }
 
-  private Answer blocked(List<Wait> waits) {
+  private CommandResult blocked(List<Wait> waits) {
     List<ByteString> again = new ArrayList<>(words);
-    List<Bell.Line> lines = new ArrayList<>();
+    List<Wakeup.Condition> conditions = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       Wait wait = waits.get(i);
       again.set(keys.get(i).word() + keys.size(), wait.getWordsList().getLast());
-      lines.add(
-          Bell.Line.newBuilder()
-              .setKey(Messages.of(keys.get(i).key()))
+      conditions.add(
+          Wakeup.Condition.newBuilder()
+              .setKey(Protos.of(keys.get(i).key()))
               .setType(ValueType.STREAM.name())
               .setAlsoWhenGone(wait.getAlsoWhenGone())
               .setProbe(command.step(wait.getWordsList()).setInternal(true))
@@ -98,7 +98,7 @@ final class StreamReads {
     long againInMs =
         waits.stream().mapToLong(Wait::getAgainInMs).filter(ms -> ms >= 0).min().orElse(-1);
     long timeoutMs = waits.getFirst().getTimeoutMs();
-    return Answer.of(new Answer.Blocked(Messages.argsOf(again), timeoutMs, againInMs, lines));
+    return CommandResult.of(new CommandResult.Blocked(Protos.argsOf(again), timeoutMs, againInMs, conditions));
   }
 
   /** All words but the consumer's name, because the consumers of a group wait for the same. */

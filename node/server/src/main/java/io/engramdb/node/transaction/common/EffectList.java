@@ -35,7 +35,7 @@ public final class EffectList implements EffectRecorder {
 
   @Override
   public void argument(ChunkedBytes.Pin string) {
-    add(Messages.wordOf(string));
+    add(Protos.wordOf(string));
   }
 
   private void add(ByteString word) {

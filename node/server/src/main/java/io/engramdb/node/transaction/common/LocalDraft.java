@@ -10,5 +10,5 @@ public interface LocalDraft {
   void seal(AttemptId id);
 
   /** Releases the draft, and returns its writes. Null if it is lost. */
-  @Nullable Writes takeWrites(AttemptId id, long ticket);
+  @Nullable Writes takeWrites(AttemptId id, long draftId);
 }

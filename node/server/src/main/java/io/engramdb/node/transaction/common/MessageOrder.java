@@ -18,15 +18,15 @@ public final class MessageOrder {
   private static final long TIMEOUT_MS = 1_000;
 
   /** Does nothing, but is answered only after the messages before it were delivered. */
-  private static final Request PING = Request.newBuilder().setKind(Request.Kind.KEEP).build();
+  private static final Request PING = Request.newBuilder().setKind(Request.Kind.KEEP_ALIVE).build();
 
-  private final Host host;
+  private final TransactionHost host;
   private final Calls calls;
 
   /** The shards that have not answered. Nobody waits for them until they do. */
   private final Set<String> absent = new HashSet<>();
 
-  public MessageOrder(Host host, Calls calls) {
+  public MessageOrder(TransactionHost host, Calls calls) {
     this.host = host;
     this.calls = calls;
   }
@@ -74,7 +74,7 @@ public final class MessageOrder {
   /** The receiver's side of {@link #publishOn}. */
   public CompletableFuture<Reply> publishHere(List<Event> messages) {
     host.shard().runInTurn(() -> messages.forEach(this::publishSharded));
-    return CompletableFuture.completedFuture(Messages.reply(Reply.Status.OK));
+    return CompletableFuture.completedFuture(Protos.reply(Reply.Status.OK));
   }
 
   private void publishSharded(Event message) {

@@ -27,13 +27,13 @@ public final class TransactionLog {
   /** Instead of an index: this node cannot tell whether the record has committed. */
   public static final long UNKNOWN = -1;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Shard shard;
   private final TransactionRecords records;
   private final DecidedEffects effects;
   private final Set<Awaited> awaited = new LinkedHashSet<>();
 
-  public TransactionLog(Host host) {
+  public TransactionLog(TransactionHost host) {
     this.host = host;
     shard = host.shard();
     records = host.records();
@@ -78,8 +78,8 @@ public final class TransactionLog {
       JoinedSlots.log(shard);
     }
     StateChange stateChange = change == null ? null : changeOf(change);
-    var commands = writes.getEffectsList().stream().map(Messages::effectOf).toList();
-    Provenance provenance = Provenance.transaction(Messages.nameOf(id));
+    var commands = writes.getEffectsList().stream().map(Protos::effectOf).toList();
+    Provenance provenance = Provenance.transaction(Protos.nameOf(id));
     Supplier<Boolean> apply =
         () ->
             host.uncounted(
@@ -113,7 +113,7 @@ public final class TransactionLog {
   /** Only a primary checks these rules, so that no stored log can keep a member from starting. */
   private void checkRules(Change.Builder change) {
     for (Key key : change.getPrepare().getKeysList()) {
-      Invariant.check(!records.isPrepared(Messages.keyOf(key)), "a key is in two prepares");
+      Invariant.check(!records.isPrepared(Protos.keyOf(key)), "a key is in two prepares");
     }
     if (change.hasResolved()) {
       Invariant.check(records.prepares().containsKey(change.getResolved()), "a prepare ends twice");

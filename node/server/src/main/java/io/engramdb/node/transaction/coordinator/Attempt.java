@@ -11,9 +11,9 @@ import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -39,7 +39,7 @@ public final class Attempt {
   final AttemptId id;
   public final Age age;
 
-  public final Locking locking;
+  public final LockMode lockMode;
 
   final Calls calls;
 
@@ -51,30 +51,30 @@ public final class Attempt {
   final AttemptMessages messages = new AttemptMessages();
   final AttemptReceipts receipts = new AttemptReceipts();
 
-  private final Host host;
+  private final TransactionHost host;
   private final Map<String, SlotSet> owners;
-  private final Map<String, Channel> channels = new TreeMap<>();
+  private final Map<String, Branch> branches = new TreeMap<>();
   private final ArrayDeque<Runnable> commands = new ArrayDeque<>();
   private AttemptState state = AttemptState.EXECUTING;
-  private @Nullable Channel unanswered;
+  private @Nullable Branch unanswered;
 
   /** Whether a command is running for which the later ones wait. */
   private boolean exclusive;
 
   private long heldBytes;
 
-  Attempt(Host host, Calls calls, AttemptId id, Age age, Locking locking) {
+  Attempt(TransactionHost host, Calls calls, AttemptId id, Age age, LockMode lockMode) {
     this.host = host;
     this.calls = calls;
     this.id = id;
     this.age = age;
-    this.locking = locking;
+    this.lockMode = lockMode;
     lag = new TimeLag(host::clockMs);
     owners = host.shards().owners();
   }
 
-  Collection<Channel> channels() {
-    return channels.values();
+  Collection<Branch> branches() {
+    return branches.values();
   }
 
   /** The heap of the replies that it has collected. */
@@ -95,7 +95,7 @@ public final class Attempt {
   }
 
   /** The participant whose silence has ended it. */
-  @Nullable Channel unanswered() {
+  @Nullable Branch unanswered() {
     return unanswered;
   }
 
@@ -125,7 +125,7 @@ public final class Attempt {
     return owner;
   }
 
-  public static @Nullable String ownerOf(Host host, Map<String, SlotSet> owners, int slot) {
+  public static @Nullable String ownerOf(TransactionHost host, Map<String, SlotSet> owners, int slot) {
     if (host.shards().serves(slot)) {
       return host.shards().ownId();
     }
@@ -151,8 +151,8 @@ public final class Attempt {
     if (scripts.isAdmittedBy(shard)) {
       step.setCaller(step.getCaller().toBuilder().setAllowsOom(true));
     }
-    Channel channel = channels.computeIfAbsent(shard, _ -> new Channel(host, this, shard));
-    return channel.add(step.build(), trial);
+    Branch branch = branches.computeIfAbsent(shard, _ -> new Branch(host, this, shard));
+    return branch.add(step.build(), trial);
   }
 
   /** Locks keys, and fixes no time. */
@@ -171,7 +171,7 @@ public final class Attempt {
     for (DatabaseKey key : keys) {
       steps
           .computeIfAbsent(ownerOf(RequestKeys.slotOf(key)), _ -> empty.toBuilder())
-          .addWatched(Messages.of(key));
+          .addWatched(Protos.of(key));
     }
     List<CompletableFuture<Result>> results = new ArrayList<>();
     steps.forEach((shard, step) -> results.add(run(shard, step, false)));
@@ -185,7 +185,7 @@ public final class Attempt {
 
   /** Keeps the message of a PUBLISH or SPUBLISH for the commit. Returns the command's reply. */
   public byte[] publish(CommandSpec spec, Args args, int database) {
-    if (locking != Locking.EXCLUSIVE) {
+    if (lockMode != LockMode.EXCLUSIVE) {
       throw Interruption.WRITES;
     }
     boolean sharded = !spec.keys().isEmpty();
@@ -210,7 +210,7 @@ public final class Attempt {
     messages.clear();
     receipts.clear();
     heldBytes = 0;
-    return all(channels.values().stream().map(Channel::restart).toList());
+    return all(branches.values().stream().map(Branch::restart).toList());
   }
 
   /** As {@link #run}, for a step whose failure would leave half a command. */
@@ -281,14 +281,14 @@ public final class Attempt {
     }
   }
 
-  void failForSilenceOf(Channel channel) {
-    unanswered = channel;
+  void failForSilenceOf(Branch branch) {
+    unanswered = branch;
     fail(Interruption.RETRY);
   }
 
   void abort(RuntimeException reason) {
     transitionTo(AttemptState.ABORTED);
     outcome.completeExceptionally(reason);
-    channels.values().forEach(channel -> channel.fail(reason));
+    branches.values().forEach(branch -> branch.fail(reason));
   }
 }

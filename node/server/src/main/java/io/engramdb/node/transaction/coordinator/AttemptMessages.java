@@ -2,9 +2,9 @@ package io.engramdb.node.transaction.coordinator;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.MessageOrder;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.v1.Event;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class AttemptMessages {
   }
 
   void addRemote(String shard, Args request) {
-    List<ByteString> words = Messages.wordsOf(request);
+    List<ByteString> words = Protos.wordsOf(request);
     remote
         .computeIfAbsent(shard, _ -> new ArrayList<>())
         .add(Event.newBuilder().setChannel(words.get(1)).setPayload(words.get(2)).build());
@@ -43,11 +43,11 @@ final class AttemptMessages {
   }
 
   /** The decision is the newest record, for which the hub holds the messages back. */
-  void decided(Host host) {
+  void decided(TransactionHost host) {
     host.shard().runInTurn(() -> publishLocal(host));
   }
 
-  private void publishLocal(Host host) {
+  private void publishLocal(TransactionHost host) {
     for (Message message : local) {
       host.hub().publish(message.sharded(), message.request().bytes(1), message.request().copy(2));
     }

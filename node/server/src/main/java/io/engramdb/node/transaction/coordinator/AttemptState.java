@@ -6,8 +6,8 @@ enum AttemptState {
   EXECUTING,
   /** All commands have run. The participants prepare, or confirm what they have read. */
   VOTING,
-  /** Its only participant was told to commit alone. */
-  DELEGATED,
+  /** Its only participant was told to commit in one phase, and so decides. */
+  ONE_PHASE,
   /** The decision is in the coordinator's log, but not yet applied by all participants. */
   DECIDED,
   /** It has written nothing, and its reads are confirmed. */
@@ -22,8 +22,8 @@ enum AttemptState {
   boolean canTransitionTo(AttemptState next) {
     return switch (this) {
       case EXECUTING -> next == VOTING || next == ABORTED;
-      case VOTING -> next == DELEGATED || next == DECIDED || next == CONFIRMED || next == ABORTED;
-      case DELEGATED -> next == COMMITTED || next == ABORTED || next == IN_DOUBT;
+      case VOTING -> next == ONE_PHASE || next == DECIDED || next == CONFIRMED || next == ABORTED;
+      case ONE_PHASE -> next == COMMITTED || next == ABORTED || next == IN_DOUBT;
       case DECIDED -> next == COMMITTED || next == IN_DOUBT;
       case CONFIRMED, COMMITTED, ABORTED, IN_DOUBT -> false;
     };
@@ -31,7 +31,7 @@ enum AttemptState {
 
   /** Whether it may commit now, so that only the protocol ends it. */
   boolean isCommitting() {
-    return this == DELEGATED || this == DECIDED;
+    return this == ONE_PHASE || this == DECIDED;
   }
 
   boolean isFinal() {

@@ -3,8 +3,8 @@ package io.engramdb.node.transaction.coordinator;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
 import java.util.ArrayList;
@@ -36,28 +36,28 @@ public final class Coordinator {
   /** For this long after a read without locks has failed, reads take shared locks at once. */
   private static final long CONTENDED_MS = 250;
 
-  public final Decisions decisions;
+  public final TwoPhaseCommit twoPhaseCommit;
   public final TransactionStats stats = new TransactionStats();
 
-  private final Host host;
+  private final TransactionHost host;
   private final Calls calls;
   private final RandomGenerator random;
-  private final Set<Group> groups = new LinkedHashSet<>();
+  private final Set<JobGroup> groups = new LinkedHashSet<>();
 
   /** The group that last declared each key, until its decision. */
-  private final Map<DatabaseKey, Group> busy = new HashMap<>();
+  private final Map<DatabaseKey, JobGroup> busy = new HashMap<>();
 
-  private final Set<Group> claimants = new HashSet<>();
+  private final Set<JobGroup> claimants = new HashSet<>();
   private final List<Job<?>> batch = new ArrayList<>();
   private final ReadBatches reads;
   private boolean batchScheduled;
   private long lastNumber;
   private long contendedUntilMs = Long.MIN_VALUE;
 
-  public Coordinator(Host host, Calls calls, Decisions decisions, RandomGenerator random) {
+  public Coordinator(TransactionHost host, Calls calls, TwoPhaseCommit twoPhaseCommit, RandomGenerator random) {
     this.host = host;
     this.calls = calls;
-    this.decisions = decisions;
+    this.twoPhaseCommit = twoPhaseCommit;
     this.random = random;
     reads = new ReadBatches(host.scheduler(), this::start);
     host.shard().memory().budget().track(MemoryBudget.Use.REQUESTS, this::heldBytes);
@@ -65,7 +65,7 @@ public final class Coordinator {
 
   private long heldBytes() {
     long bytes = 0;
-    for (Group group : groups) {
+    for (JobGroup group : groups) {
       bytes += group.heldBytes();
     }
     return bytes;
@@ -86,15 +86,15 @@ public final class Coordinator {
         .build();
   }
 
-  Attempt newAttempt(Age age, Locking locking) {
-    Attempt attempt = new Attempt(host, calls, newId(), age, locking);
-    decisions.begin(attempt);
+  Attempt newAttempt(Age age, LockMode lockMode) {
+    Attempt attempt = new Attempt(host, calls, newId(), age, lockMode);
+    twoPhaseCommit.begin(attempt);
     return attempt;
   }
 
   /** How a read makes its first attempt. */
-  Locking lockingOfReads() {
-    return host.clockMs() < contendedUntilMs && host.isExtended() ? Locking.SHARED : Locking.NONE;
+  LockMode lockingOfReads() {
+    return host.clockMs() < contendedUntilMs && host.isExtended() ? LockMode.SHARED : LockMode.NONE;
   }
 
   void readConflicted() {
@@ -126,7 +126,7 @@ public final class Coordinator {
   /** Puts the job behind a group that has claimed one of its keys, if there is one. */
   private boolean followsGroup(Job<?> job) {
     for (DatabaseKey key : job.keys) {
-      Group ahead = busy.get(key);
+      JobGroup ahead = busy.get(key);
       if (ahead != null) {
         ahead.followers.add(job);
         return true;
@@ -167,21 +167,21 @@ public final class Coordinator {
   }
 
   /** Starts a group that claims no keys. */
-  Group start(List<Job<?>> jobs) {
-    Group group = new Group(host, this, jobs);
+  JobGroup start(List<Job<?>> jobs) {
+    JobGroup group = new JobGroup(host, this, jobs);
     groups.add(group);
     host.scheduler().execute(group::start);
     return group;
   }
 
-  private void claim(Group group) {
+  private void claim(JobGroup group) {
     claimants.add(group);
     group.jobs.forEach(job -> group.claims.addAll(job.keys));
     group.claims.forEach(key -> busy.put(key, group));
   }
 
   /** Starts the jobs that have waited for a group. */
-  void release(Group group) {
+  void release(JobGroup group) {
     claimants.remove(group);
     group.claims.forEach(key -> busy.remove(key, group));
     group.claims.clear();
@@ -194,7 +194,7 @@ public final class Coordinator {
       }
     }
     if (count > 0) {
-      Group next = start(waiting.subList(0, count));
+      JobGroup next = start(waiting.subList(0, count));
       next.followers.addAll(waiting.subList(count, waiting.size()));
       claim(next);
       waiting.clear();
@@ -203,18 +203,18 @@ public final class Coordinator {
   }
 
   /** Ends a group. Those that claim one of its keys are in a queue that moves. */
-  void committed(Group group) {
+  void committed(JobGroup group) {
     if (!busy.isEmpty()) {
       group.jobs.stream()
           .flatMap(job -> job.keys.stream())
           .map(busy::get)
           .filter(Objects::nonNull)
-          .forEach(Group::renewPatience);
+          .forEach(JobGroup::renewPatience);
     }
     ended(group);
   }
 
-  void ended(Group group) {
+  void ended(JobGroup group) {
     release(group);
     groups.remove(group);
     reads.ended(group);
@@ -226,15 +226,15 @@ public final class Coordinator {
   }
 
   public boolean isIdle() {
-    return groups.isEmpty() && decisions.isIdle();
+    return groups.isEmpty() && twoPhaseCommit.isIdle();
   }
 
   public void tick() {
-    List.copyOf(groups).forEach(Group::tick);
-    decisions.tick();
+    List.copyOf(groups).forEach(JobGroup::tick);
+    twoPhaseCommit.tick();
   }
 
   public void leadershipLost() {
-    List.copyOf(groups).forEach(Group::leadershipLost);
+    List.copyOf(groups).forEach(JobGroup::leadershipLost);
   }
 }

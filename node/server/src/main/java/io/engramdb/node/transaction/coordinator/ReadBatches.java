@@ -17,15 +17,15 @@ final class ReadBatches {
   private static final long MAX_WAIT_MS = 25;
 
   private final ShardScheduler scheduler;
-  private final Function<List<Job<?>>, Group> starter;
+  private final Function<List<Job<?>>, JobGroup> starter;
   private final List<Job<?>> waiting = new ArrayList<>();
 
   /** The newest group, until it ends. */
-  private @Nullable Group running;
+  private @Nullable JobGroup running;
 
   private long startedCount;
 
-  ReadBatches(ShardScheduler scheduler, Function<List<Job<?>>, Group> starter) {
+  ReadBatches(ShardScheduler scheduler, Function<List<Job<?>>, JobGroup> starter) {
     this.scheduler = scheduler;
     this.starter = starter;
   }
@@ -53,7 +53,7 @@ final class ReadBatches {
     }
   }
 
-  void ended(Group group) {
+  void ended(JobGroup group) {
     if (group.equals(running)) {
       startNext();
     }

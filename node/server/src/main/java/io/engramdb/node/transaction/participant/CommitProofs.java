@@ -1,7 +1,7 @@
 package io.engramdb.node.transaction.participant;
 
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -26,12 +26,12 @@ public final class CommitProofs {
   private static final Request LIST =
       Request.newBuilder().setKind(Request.Kind.LIST_DECISIONS).build();
 
-  private final Host host;
+  private final TransactionHost host;
   private final TransactionLog log;
   private final TransactionRecords records;
   private long askedMs;
 
-  public CommitProofs(Host host, TransactionLog log) {
+  public CommitProofs(TransactionHost host, TransactionLog log) {
     this.host = host;
     this.log = log;
     records = host.records();
@@ -58,7 +58,7 @@ public final class CommitProofs {
     }
     // After a failure, the next tick asks again.
     host.after(
-        listDecisions(coordinator).exceptionally(_ -> Messages.reply(Reply.Status.UNKNOWN)),
+        listDecisions(coordinator).exceptionally(_ -> Protos.reply(Reply.Status.UNKNOWN)),
         reply -> {
           if (reply.getStatus() == Reply.Status.OK) {
             Set<AttemptId> open = new HashSet<>(reply.getDecisionsList());

@@ -4,8 +4,8 @@ import io.engramdb.node.base.Invariant;
 import io.engramdb.node.base.SlotSet;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.value.Value;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -26,9 +26,9 @@ final class Draft {
    * The order in which drafts get locks. Among equal ages, a retry precedes its earlier attempt.
    */
   static final Comparator<Draft> OLDEST_FIRST =
-      Comparator.<Draft, Age>comparing(draft -> draft.age, Messages::compare)
+      Comparator.<Draft, Age>comparing(draft -> draft.age, Protos::compare)
           .thenComparingLong(draft -> -draft.id.getNumber())
-          .thenComparingLong(draft -> draft.ticket);
+          .thenComparingLong(draft -> draft.draftId);
 
   /**
    * A key that the draft has changed. Without a value, it is deleted.
@@ -39,10 +39,10 @@ final class Draft {
       @Nullable Value value, @Nullable LentValue lent, long expireAtMs, long heapBytes) {}
 
   final AttemptId id;
-  final long ticket;
+  final long draftId;
   final Age age;
 
-  final Locking locking;
+  final LockMode lockMode;
 
   final Set<DatabaseKey> keys = new LinkedHashSet<>();
   final Map<DatabaseKey, Changed> changed = new HashMap<>();
@@ -75,19 +75,19 @@ final class Draft {
   private long usedMs;
   private @Nullable DraftCall call;
 
-  Draft(AttemptId id, long ticket, Age age, Locking locking) {
+  Draft(AttemptId id, long draftId, Age age, LockMode lockMode) {
     this.id = id;
-    this.ticket = ticket;
+    this.draftId = draftId;
     this.age = age;
-    this.locking = locking;
+    this.lockMode = lockMode;
   }
 
   boolean locks() {
-    return locking != Locking.NONE;
+    return lockMode != LockMode.NONE;
   }
 
   boolean sharesLocks() {
-    return locking == Locking.SHARED || !listings.isEmpty();
+    return lockMode == LockMode.SHARED || !listings.isEmpty();
   }
 
   /** Forgets all that its commands have done and seen. It keeps its keys. */

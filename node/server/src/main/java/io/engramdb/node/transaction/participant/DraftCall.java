@@ -11,7 +11,7 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.commands.TransferDump;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Step;
 import java.util.ArrayList;
@@ -90,11 +90,11 @@ final class DraftCall {
 
   private static Part watchCheck(Step step) {
     return new Part(
-        step, null, new Args(), step.getWatchedList().stream().map(Messages::keyOf).toList());
+        step, null, new Args(), step.getWatchedList().stream().map(Protos::keyOf).toList());
   }
 
   private Part parse(Step step, CommandTable table) {
-    Args args = Messages.argsOf(step.getCommand().getWordsList());
+    Args args = Protos.argsOf(step.getCommand().getWordsList());
     CommandSpec spec = table.resolve(args);
     if (spec == null || spec.isContainer() || !spec.acceptsWords(args.count())) {
       throw CommandError.err("a shard does not know the command '" + args.briefToZero(0) + "'");

@@ -18,9 +18,9 @@ import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.v1.Caller;
 import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Event;
@@ -41,13 +41,13 @@ final class DraftRunner {
   /** A larger difference between two drafts comes from a wrong clock, which must not spread. */
   private static final long MAX_SETBACK_MS = 250;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Shard shard;
-  private final Scratch scratch;
+  private final ScratchDatabases scratch;
   private final StepRunner live;
   private final LockTable table;
 
-  DraftRunner(Host host, Scratch scratch, LockTable table) {
+  DraftRunner(TransactionHost host, ScratchDatabases scratch, LockTable table) {
     this.host = host;
     this.scratch = scratch;
     this.table = table;
@@ -145,7 +145,7 @@ final class DraftRunner {
                 .reply();
     try {
       byte[] reply = new DraftListing(shard, draft, part, read).run();
-      return Result.newBuilder().setReply(Messages.wrap(reply)).setEpoch(shard.epoch()).build();
+      return Result.newBuilder().setReply(Protos.wrap(reply)).setEpoch(shard.epoch()).build();
     } finally {
       // A listing removes the expired keys that it meets (R5). This ends their batch.
       shard.expireKeys(part.database(), List.of());
@@ -210,8 +210,8 @@ final class DraftRunner {
         && call.linked.stream().allMatch(isUnchanged);
   }
 
-  private Scratch.Output runLive(CommandSpec spec, DraftCall.Part part, Draft draft) {
-    Supplier<Scratch.Output> read =
+  private ScratchDatabases.Output runLive(CommandSpec spec, DraftCall.Part part, Draft draft) {
+    Supplier<ScratchDatabases.Output> read =
         () -> scratch.runOn(live, spec, part.args(), setting(part, draft));
     return part.isSilent() ? host.uncounted(() -> host.hub().withoutEvents(read)) : read.get();
   }
@@ -219,7 +219,7 @@ final class DraftRunner {
   private static StepRunner.Setting setting(DraftCall.Part part, Draft draft) {
     Caller caller = part.step().getCaller();
     return new StepRunner.Setting(
-        Scratch.clientOf(caller, part.database()),
+        ScratchDatabases.clientOf(caller, part.database()),
         draft.timeMs,
         false,
         part.step().getMayBlock(),
@@ -233,7 +233,7 @@ final class DraftRunner {
     }
     StepRunner.Setting setting = setting(part, draft);
     long grownBytes = shard.memory().grownBytes();
-    Scratch.Output output =
+    ScratchDatabases.Output output =
         StepUsage.metered(shard, spec, part, () -> scratch.run(spec, part.args(), setting));
     if (setting.client().tracking != null) {
       live.noteRead(spec, part.args(), setting.client());
@@ -269,7 +269,7 @@ final class DraftRunner {
   private List<Event> eventsOf(DraftCall.Part part) {
     return part.step().getHasEvents() || part.isSilent()
         ? part.step().getEventsList()
-        : scratch.events.stream().map(Messages::of).toList();
+        : scratch.events.stream().map(Protos::of).toList();
   }
 
   private void record(Draft draft, List<Command> effects, List<Event> events) {
@@ -307,11 +307,11 @@ final class DraftRunner {
                     || scratch.touched.contains(key));
   }
 
-  private static Result resultOf(Scratch.Output output, Draft draft) {
-    Result.Builder result = Result.newBuilder().setReply(Messages.wrap(output.reply()));
+  private static Result resultOf(ScratchDatabases.Output output, Draft draft) {
+    Result.Builder result = Result.newBuilder().setReply(Protos.wrap(output.reply()));
     KeyWait wait = output.waitsFor();
     if (wait != null) {
-      result.setWait(Messages.waitOf(wait, draft.timeMs));
+      result.setWait(Protos.waitOf(wait, draft.timeMs));
     }
     return result.build();
   }

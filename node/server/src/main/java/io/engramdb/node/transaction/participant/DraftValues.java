@@ -14,8 +14,8 @@ import io.engramdb.node.engine.value.Value;
 import io.engramdb.node.engine.value.ValueLoan;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.List;
 final class DraftValues {
 
   private final Shard shard;
-  private final Scratch scratch;
+  private final ScratchDatabases scratch;
   private final Draft draft;
   private final DraftCall call;
   private final boolean reportsOverwrites;
@@ -41,7 +41,7 @@ final class DraftValues {
   /** The keys whose changes this call has redone. */
   private final List<DatabaseKey> resumed = new ArrayList<>();
 
-  DraftValues(Host host, Scratch scratch, Draft draft, DraftCall call) {
+  DraftValues(TransactionHost host, ScratchDatabases scratch, Draft draft, DraftCall call) {
     shard = host.shard();
     reportsOverwrites = host.hub().reportsOverwrites();
     this.scratch = scratch;

@@ -11,12 +11,12 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardTier;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LocalDraft;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
-import io.engramdb.node.transaction.common.Room;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.TransactionEviction;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.common.Timeouts;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -48,19 +48,19 @@ public final class Drafts implements LocalDraft {
   public final LockedKeys lockedKeys;
   public final DraftRunner runner;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Shard shard;
   private final TransactionRecords records;
-  private final RandomGenerator tickets;
+  private final RandomGenerator draftIds;
   private final Set<Draft> waiting = new TreeSet<>(Draft.OLDEST_FIRST);
   private final LockRules rules;
   private final LockHandover handover;
   private boolean pollScheduled;
   private long pausedUntilMs = Long.MIN_VALUE;
 
-  public Drafts(Host host, Scratch scratch, LockedKeys.SpanTest spanTest, RandomGenerator tickets) {
+  public Drafts(TransactionHost host, ScratchDatabases scratch, LockedKeys.SpanTest spanTest, RandomGenerator draftIds) {
     this.host = host;
-    this.tickets = tickets;
+    this.draftIds = draftIds;
     shard = host.shard();
     records = host.records();
     table = new LockTable(host, this::released);
@@ -86,15 +86,15 @@ public final class Drafts implements LocalDraft {
   public CompletableFuture<Reply> execute(Request request) {
     Execute execute = request.getExecute();
     Draft draft = table.find(request.getId());
-    if (draft == null && request.getTicket() == 0 && takesPart()) {
+    if (draft == null && request.getDraftId() == 0 && takesPart()) {
       draft =
-          new Draft(request.getId(), tickets.nextLong() | 1, execute.getAge(), Locking.of(execute));
+          new Draft(request.getId(), draftIds.nextLong() | 1, execute.getAge(), LockMode.of(execute));
       table.open(draft);
     }
     if (draft == null
-        || (request.getTicket() != 0 && request.getTicket() != draft.ticket)
+        || (request.getDraftId() != 0 && request.getDraftId() != draft.draftId)
         || !draft.expects(execute.getSequence())) {
-      return CompletableFuture.completedFuture(Messages.reply(Status.LOST));
+      return CompletableFuture.completedFuture(Protos.reply(Status.ABORTED));
     }
 
     DraftCall call;
@@ -104,7 +104,7 @@ public final class Drafts implements LocalDraft {
               execute.getStepsList(), execute.getTrial(), shard.commandTable(), host.clockMs());
     } catch (CommandError unknown) {
       table.close(draft);
-      return CompletableFuture.completedFuture(Messages.refusal(unknown));
+      return CompletableFuture.completedFuture(Protos.refusal(unknown));
     }
     call.standstillMs = execute.getStandstillMs();
     draft.beginCall(call);
@@ -118,15 +118,15 @@ public final class Drafts implements LocalDraft {
     return call.reply;
   }
 
-  /** The draft with this ticket, if it is still valid. */
-  @Nullable Draft find(AttemptId id, long ticket) {
+  /** The draft with this id, if it is still valid. */
+  @Nullable Draft find(AttemptId id, long draftId) {
     Draft draft = table.find(id);
-    return draft != null && draft.ticket == ticket ? draft : null;
+    return draft != null && draft.draftId == draftId ? draft : null;
   }
 
   /** Closes a draft, and returns it if its keys are still as it has seen them. */
-  @Nullable Draft take(AttemptId id, long ticket) {
-    Draft draft = find(id, ticket);
+  @Nullable Draft take(AttemptId id, long draftId) {
+    Draft draft = find(id, draftId);
     if (draft == null) {
       return null;
     }
@@ -151,8 +151,8 @@ public final class Drafts implements LocalDraft {
   }
 
   @Override
-  public @Nullable Writes takeWrites(AttemptId id, long ticket) {
-    Draft draft = take(id, ticket);
+  public @Nullable Writes takeWrites(AttemptId id, long draftId) {
+    Draft draft = take(id, draftId);
     return draft == null ? null : draft.writes.build();
   }
 
@@ -180,8 +180,8 @@ public final class Drafts implements LocalDraft {
         run(draft, call);
       }
     } catch (RuntimeException failure) {
-      boolean mayFit = Room.afterFailure(host, failure, draft.keys);
-      answer(draft, call, (mayFit ? Messages.reply(Status.LOST) : replyTo(failure)).toBuilder());
+      boolean mayFit = TransactionEviction.afterFailure(host, failure, draft.keys);
+      answer(draft, call, (mayFit ? Protos.reply(Status.ABORTED) : replyTo(failure)).toBuilder());
       table.close(draft);
     }
     if (draft.isClosed()) {
@@ -194,7 +194,7 @@ public final class Drafts implements LocalDraft {
     List<Result> results = runner.run(draft, call);
     table.replies.replied(draft, results);
     boolean wrote = draft.writes.getEffectsCount() > 0;
-    Invariant.check(!wrote || draft.locking == Locking.EXCLUSIVE, "a write without its lock");
+    Invariant.check(!wrote || draft.lockMode == LockMode.EXCLUSIVE, "a write without its lock");
     answer(
         draft,
         call,
@@ -222,8 +222,8 @@ public final class Drafts implements LocalDraft {
   private static Reply replyTo(RuntimeException failure) {
     return !(failure instanceof ColdReadException)
             && Faults.reasonFor(failure) instanceof CommandError error
-        ? Messages.refusal(error)
-        : Messages.reply(Status.LOST);
+        ? Protos.refusal(error)
+        : Protos.reply(Status.ABORTED);
   }
 
   private void answer(Draft draft, DraftCall call, Reply.Builder reply) {
@@ -233,7 +233,7 @@ public final class Drafts implements LocalDraft {
       return;
     }
     draft.endCall(host.clockMs());
-    call.reply.complete(reply.setTicket(draft.ticket).build());
+    call.reply.complete(reply.setDraftId(draft.draftId).build());
   }
 
   /** A client that caches a value needs a session here, or it would miss the invalidation. */
@@ -289,7 +289,7 @@ public final class Drafts implements LocalDraft {
         }
       }
     }
-    return draft.locking != Locking.EXCLUSIVE
+    return draft.lockMode != LockMode.EXCLUSIVE
         || call.keys.stream().noneMatch(key -> shard.heldKeys().holds(key.database(), key.name()));
   }
 

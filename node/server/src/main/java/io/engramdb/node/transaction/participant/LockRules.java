@@ -2,8 +2,8 @@ package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Listing;
@@ -20,7 +20,7 @@ final class LockRules {
   private final LockTable table;
   private final LockedKeys lockedKeys;
 
-  LockRules(Host host, LockTable table, LockedKeys lockedKeys) {
+  LockRules(TransactionHost host, LockTable table, LockedKeys lockedKeys) {
     this.table = table;
     this.lockedKeys = lockedKeys;
     shard = host.shard();
@@ -91,11 +91,11 @@ final class LockRules {
   }
 
   private boolean isPrepared(Draft draft, DatabaseKey key) {
-    return records.isPrepared(key) || (draft.locking == Locking.EXCLUSIVE && records.isListed(key));
+    return records.isPrepared(key) || (draft.lockMode == LockMode.EXCLUSIVE && records.isListed(key));
   }
 
   private List<Draft> conflictsOf(Draft draft, DatabaseKey key) {
-    return switch (draft.locking) {
+    return switch (draft.lockMode) {
       case NONE -> List.of();
       case SHARED -> {
         Draft holder = table.holderOf(key);

@@ -5,9 +5,9 @@ import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.engine.Entry;
 import io.engramdb.node.shard.KeyChangeListener;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Listing;
@@ -32,7 +32,7 @@ public final class LockTable implements KeyChangeListener {
 
   final ReplyWindow replies;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Runnable released;
   private final Map<AttemptId, Draft> drafts = new LinkedHashMap<>();
 
@@ -44,7 +44,7 @@ public final class LockTable implements KeyChangeListener {
   private int lockingDrafts;
   private boolean subscribed;
 
-  LockTable(Host host, Runnable released) {
+  LockTable(TransactionHost host, Runnable released) {
     this.host = host;
     replies = new ReplyWindow(host.limitBytes());
     this.released = released;
@@ -95,7 +95,7 @@ public final class LockTable implements KeyChangeListener {
   }
 
   private static @Nullable Draft holderAmong(List<Draft> users) {
-    return !users.isEmpty() && users.getFirst().locking == Locking.EXCLUSIVE
+    return !users.isEmpty() && users.getFirst().lockMode == LockMode.EXCLUSIVE
         ? users.getFirst()
         : null;
   }
@@ -127,7 +127,7 @@ public final class LockTable implements KeyChangeListener {
     return drafts.values().stream()
         .filter(
             draft ->
-                draft.locking == Locking.EXCLUSIVE
+                draft.lockMode == LockMode.EXCLUSIVE
                     && draft.keys.stream().anyMatch(listed::contains))
         .toList();
   }
@@ -140,7 +140,7 @@ public final class LockTable implements KeyChangeListener {
     }
     List<Draft> others = users.computeIfAbsent(key, _ -> new ArrayList<>(2));
     Invariant.check(!draft.locks() || holderAmong(others) == null, "a key is locked twice");
-    others.add(draft.locking == Locking.EXCLUSIVE ? 0 : others.size(), draft);
+    others.add(draft.lockMode == LockMode.EXCLUSIVE ? 0 : others.size(), draft);
     charge(draft, bytesOf(key));
   }
 
@@ -202,7 +202,7 @@ public final class LockTable implements KeyChangeListener {
       forgetUser(key, draft);
     }
     if (call != null) {
-      host.scheduler().execute(() -> call.reply.complete(Messages.reply(Status.LOST)));
+      host.scheduler().execute(() -> call.reply.complete(Protos.reply(Status.ABORTED)));
     }
     if (draft.locks()) {
       lockingDrafts--;

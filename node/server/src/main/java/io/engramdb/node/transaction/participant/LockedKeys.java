@@ -14,7 +14,7 @@ import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.command.TransactionState.WatchedKey;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.KeyLocks;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Timeouts;
 import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.records.TransactionRecords;
@@ -64,7 +64,7 @@ public final class LockedKeys implements KeyLocks {
     boolean spansShards(CommandSpec spec, Args args, ClientState client);
   }
 
-  private final Host host;
+  private final TransactionHost host;
   private final TransactionRecords records;
   private final LockTable table;
   private final SpanTest spanTest;
@@ -76,7 +76,7 @@ public final class LockedKeys implements KeyLocks {
   /** For each key of a client that waits for shared locks, the youngest draft in its way. */
   private final Map<DatabaseKey, Draft> awaited = new HashMap<>();
 
-  LockedKeys(Host host, LockTable table, SpanTest spanTest) {
+  LockedKeys(TransactionHost host, LockTable table, SpanTest spanTest) {
     this.host = host;
     this.table = table;
     this.spanTest = spanTest;

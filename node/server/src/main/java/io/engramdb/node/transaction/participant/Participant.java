@@ -3,8 +3,8 @@ package io.engramdb.node.transaction.participant;
 import io.engramdb.node.shard.RecordPosition;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardTier;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -26,7 +26,7 @@ public final class Participant {
   private static final long ASK_AFTER_MS = 200;
   private static final long ASK_TIMEOUT_MS = 1_000;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Shard shard;
   private final TransactionRecords records;
   private final Drafts drafts;
@@ -35,7 +35,7 @@ public final class Participant {
   /** When to ask about each prepare; never while a question is open. */
   private final Map<AttemptId, Long> askAtMs = new HashMap<>();
 
-  public Participant(Host host, Drafts drafts, TransactionLog log) {
+  public Participant(TransactionHost host, Drafts drafts, TransactionLog log) {
     this.host = host;
     this.drafts = drafts;
     this.log = log;
@@ -44,22 +44,22 @@ public final class Participant {
   }
 
   private static CompletableFuture<Reply> answer(Status status) {
-    return CompletableFuture.completedFuture(Messages.reply(status));
+    return CompletableFuture.completedFuture(Protos.reply(status));
   }
 
-  public CompletableFuture<Reply> keep(AttemptId id, long ticket) {
-    Draft draft = drafts.find(id, ticket);
+  public CompletableFuture<Reply> keepAlive(AttemptId id, long draftId) {
+    Draft draft = drafts.find(id, draftId);
     if (draft != null) {
       draft.used(host.clockMs());
     }
-    return answer(draft == null ? Status.LOST : Status.OK);
+    return answer(draft == null ? Status.ABORTED : Status.OK);
   }
 
   /** What the draft has read must be committed, and this node must still lead (R10, R16). */
-  public CompletableFuture<Reply> confirm(AttemptId id, long ticket) {
-    Draft draft = drafts.take(id, ticket);
+  public CompletableFuture<Reply> confirm(AttemptId id, long draftId) {
+    Draft draft = drafts.take(id, draftId);
     if (draft == null) {
-      return answer(Status.LOST);
+      return answer(Status.ABORTED);
     }
     if (draft.writes.getEventsCount() > 0) {
       log.publish(draft.writes.getEventsList());
@@ -67,13 +67,13 @@ public final class Participant {
     return shard
         .reads()
         .confirm(new RecordPosition(shard.epoch(), draft.newestSeen))
-        .thenApply(confirmed -> Messages.reply(confirmed ? Status.OK : Status.LOST));
+        .thenApply(confirmed -> Protos.reply(confirmed ? Status.OK : Status.ABORTED));
   }
 
-  public CompletableFuture<Reply> prepare(AttemptId id, long ticket, boolean shared) {
-    Draft draft = drafts.take(id, ticket);
+  public CompletableFuture<Reply> prepare(AttemptId id, long draftId, boolean shared) {
+    Draft draft = drafts.take(id, draftId);
     if (draft == null) {
-      return answer(Status.LOST);
+      return answer(Status.ABORTED);
     }
     Prepare.Builder prepare =
         Prepare.newBuilder()
@@ -83,19 +83,19 @@ public final class Participant {
             .setWrites(draft.writes)
             .setGrowthBytes(draft.growthBytes)
             .setTimeMs(shard.nowMs());
-    draft.keys.forEach(key -> prepare.addKeys(Messages.of(key)));
+    draft.keys.forEach(key -> prepare.addKeys(Protos.of(key)));
     log.write(Change.newBuilder().setPrepare(prepare));
-    return log.committed().thenApply(Messages::confirmation);
+    return log.committed().thenApply(Protos::confirmation);
   }
 
-  public CompletableFuture<Reply> commitAlone(AttemptId id, long ticket) {
-    Draft draft = drafts.take(id, ticket);
+  public CompletableFuture<Reply> commitOnePhase(AttemptId id, long draftId) {
+    Draft draft = drafts.take(id, draftId);
     if (draft == null
         || draft.writes.getEffectsCount() == 0
         || !log.commit(null, id, draft.writes.build())) {
-      return answer(Status.LOST);
+      return answer(Status.ABORTED);
     }
-    return log.committed().thenApply(Messages::confirmation);
+    return log.committed().thenApply(Protos::confirmation);
   }
 
   /** Applies a prepare. Without one, it was applied before, provided that this node still leads. */
@@ -108,7 +108,7 @@ public final class Participant {
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     Runnable apply =
         () -> host.after(apply(id, decisionIndex), reply::complete, reply::completeExceptionally);
-    if (!tier.awaitsValues(prepare.getKeysList().stream().map(Messages::keyOf).toList(), apply)) {
+    if (!tier.awaitsValues(prepare.getKeysList().stream().map(Protos::keyOf).toList(), apply)) {
       apply.run();
     }
     return reply;
@@ -117,7 +117,7 @@ public final class Participant {
   private CompletableFuture<Reply> apply(AttemptId id, long decisionIndex) {
     Prepare prepare = records.prepares().get(id);
     if (prepare == null || !host.isLeading()) {
-      return log.confirmed().thenApply(Messages::confirmation);
+      return log.confirmed().thenApply(Protos::confirmation);
     }
     Change.Builder change =
         Change.newBuilder()
@@ -127,7 +127,7 @@ public final class Participant {
       change.setReceipt(id);
     }
     return log.commit(change, id, prepare.getWrites())
-        ? log.committed().thenApply(Messages::confirmation)
+        ? log.committed().thenApply(Protos::confirmation)
         : answer(Status.UNKNOWN);
   }
 
@@ -160,15 +160,15 @@ public final class Participant {
     askAtMs.put(id, Long.MAX_VALUE);
     CompletableFuture<Reply> outcome =
         host.shards()
-            .call(id.getShard(), Messages.request(Kind.ASK, id).build(), ASK_TIMEOUT_MS)
-            .exceptionally(_ -> Messages.reply(Status.UNKNOWN));
+            .call(id.getShard(), Protos.request(Kind.GET_OUTCOME, id).build(), ASK_TIMEOUT_MS)
+            .exceptionally(_ -> Protos.reply(Status.UNKNOWN));
     host.after(
         outcome,
         reply -> {
           askAtMs.remove(id);
           if (reply.getStatus() == Status.OK) {
             host.inBackground(commit(id, reply.getIndex()));
-          } else if (reply.getStatus() == Status.LOST) {
+          } else if (reply.getStatus() == Status.ABORTED) {
             host.inBackground(abort(id));
           }
         },

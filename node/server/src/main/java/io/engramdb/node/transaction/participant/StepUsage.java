@@ -7,7 +7,7 @@ import io.engramdb.node.engine.KeyInspector;
 import io.engramdb.node.engine.Keyspace;
 import io.engramdb.node.shard.CommandMeter;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import java.util.function.Supplier;
 
 /** Reports the steps of drafts to what measures the use of keys: hot keys, slots, LRU and LFU. */
@@ -15,14 +15,14 @@ final class StepUsage {
   private StepUsage() {}
 
   /** Runs a step, and charges its cost to its keys. */
-  static Scratch.Output metered(
-      Shard shard, CommandSpec spec, DraftCall.Part part, Supplier<Scratch.Output> step) {
+  static ScratchDatabases.Output metered(
+      Shard shard, CommandSpec spec, DraftCall.Part part, Supplier<ScratchDatabases.Output> step) {
     CommandMeter meter = shard.executor().meter();
     if (meter == null) {
       return step.get();
     }
     long startNanos = System.nanoTime();
-    Scratch.Output output = step.get();
+    ScratchDatabases.Output output = step.get();
     meter.record(
         spec, part.args(), part.database(), System.nanoTime() - startNanos, output.reply().length);
     return output;

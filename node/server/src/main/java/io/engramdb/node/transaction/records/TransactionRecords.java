@@ -27,7 +27,7 @@ import java.util.TreeMap;
 
 /**
  * The replicated state of a shard's transactions: its prepares, the decisions that some participant
- * has yet to confirm, its {@link CommitProofs}, and how far its log depends on those of other
+ * has yet to acknowledge, its {@link CommitProofs}, and how far its log depends on those of other
  * shards.
  */
 public final class TransactionRecords implements LoggedState {

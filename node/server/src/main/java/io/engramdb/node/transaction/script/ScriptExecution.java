@@ -3,9 +3,9 @@ package io.engramdb.node.transaction.script;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.script.PortableScript;
 import io.engramdb.node.script.ScriptHost;
-import io.engramdb.node.transaction.commands.Answer;
+import io.engramdb.node.transaction.commands.CommandResult;
 import io.engramdb.node.transaction.commands.Invocation;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
 import io.engramdb.node.transaction.coordinator.RunningScript;
@@ -26,18 +26,18 @@ final class ScriptExecution implements RunningScript {
   final int protocol;
 
   /** Never completes if the attempt fails. */
-  final CompletableFuture<Answer> answer = new CompletableFuture<>();
+  final CompletableFuture<CommandResult> answer = new CompletableFuture<>();
 
   long startedMs;
 
-  private final Host host;
+  private final TransactionHost host;
   private final ScriptSteps steps;
   private final long queuedMs;
   private long callSinceMs = NO_CALL;
   private boolean slow;
 
   ScriptExecution(
-      Host host, Attempt attempt, Invocation command, PortableScript script, ScriptSteps steps) {
+      TransactionHost host, Attempt attempt, Invocation command, PortableScript script, ScriptSteps steps) {
     this.host = host;
     this.attempt = attempt;
     this.script = script;
@@ -79,9 +79,9 @@ final class ScriptExecution implements RunningScript {
     } else if (limit != null) {
       drop(limit);
     } else {
-      steps.journal.failure = port.failure;
+      steps.callReport.failure = port.failure;
       attempt.hold(reply.length);
-      answer.complete(new Answer(reply, null, steps.journal));
+      answer.complete(new CommandResult(reply, null, steps.callReport));
     }
   }
 
@@ -106,7 +106,7 @@ final class ScriptExecution implements RunningScript {
   }
 
   private void drop(CommandError reason) {
-    steps.journal.reportEarly();
+    steps.callReport.reportEarly();
     attempt.fail(reason);
   }
 }

@@ -8,11 +8,11 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.EndpointScope;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.commands.Answer;
+import io.engramdb.node.transaction.commands.CommandResult;
 import io.engramdb.node.transaction.commands.Invocation;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Resp;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.v1.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -31,15 +31,15 @@ final class ScriptSteps {
   record Outcome(byte[] reply, @Nullable CommandError refusal, long writes) {}
 
   /** What all scripts of a shard use. */
-  record Tools(Host host, Scratch scratch, StepRunner live) {}
+  record Tools(TransactionHost host, ScratchDatabases scratch, StepRunner live) {}
 
-  final ScriptJournal journal;
+  final ScriptCallReport callReport;
 
   private final Tools tools;
-  private final Host host;
+  private final TransactionHost host;
   private final Attempt attempt;
   private final Invocation script;
-  private final Function<Invocation, CompletableFuture<Answer>> crossings;
+  private final Function<Invocation, CompletableFuture<CommandResult>> crossings;
   private final boolean allowsOom;
 
   private int database;
@@ -51,7 +51,7 @@ final class ScriptSteps {
       Tools tools,
       Attempt attempt,
       Invocation script,
-      Function<Invocation, CompletableFuture<Answer>> crossings,
+      Function<Invocation, CompletableFuture<CommandResult>> crossings,
       boolean allowsOom) {
     this.tools = tools;
     this.attempt = attempt;
@@ -59,7 +59,7 @@ final class ScriptSteps {
     this.crossings = crossings;
     this.allowsOom = allowsOom;
     host = tools.host();
-    journal = new ScriptJournal(host, script);
+    callReport = new ScriptCallReport(host, script);
 
     database = script.database();
   }
@@ -77,8 +77,8 @@ final class ScriptSteps {
     CommandError refusal = asClient(protocol, port -> refuse(port, spec, request));
     if (refusal != null && refusal.code().equals(CommandError.CROSS_SLOT.code())) {
       // One server would run the command, so the earlier writes must not stay.
-      journal.rejected(spec, refusal);
-      journal.reportEarly();
+      callReport.rejected(spec, refusal);
+      callReport.reportEarly();
       throw refusal;
     }
     if (refusal != null) {
@@ -96,7 +96,7 @@ final class ScriptSteps {
         spec.usesDatabase() ? onDrafts(call) : CompletableFuture.completedFuture(withoutData(call));
     return reply.thenApply(
         encoded -> {
-          journal.called(call, database, Resp.errorOf(encoded));
+          callReport.called(call, database, Resp.errorOf(encoded));
           return new Outcome(encoded, null, writes());
         });
   }
@@ -143,7 +143,7 @@ final class ScriptSteps {
 
   private byte[] runHere(Invocation call) {
     host.shard().beginTurn();
-    Scratch scratch = tools.scratch();
+    ScratchDatabases scratch = tools.scratch();
     long timeMs = host.shard().nowMs() - attempt.lag.standstillMs();
     var setting = new StepRunner.Setting(call.client(), timeMs, false, false, true);
     return asClient(

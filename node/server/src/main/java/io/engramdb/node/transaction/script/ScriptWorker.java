@@ -6,7 +6,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.script.WorkerInterpreter;
 import io.engramdb.node.session.ReplyWriters;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -22,11 +22,11 @@ final class ScriptWorker {
   /** It takes no further script. */
   volatile boolean retired;
 
-  private final Host host;
+  private final TransactionHost host;
   private final ReplyWriters writers;
   private volatile CompletableFuture<Runnable> next = new CompletableFuture<>();
 
-  ScriptWorker(Host host, long luaLimitBytes, boolean poolIsTight) {
+  ScriptWorker(TransactionHost host, long luaLimitBytes, boolean poolIsTight) {
     this.host = host;
     writers = host.writers().another();
     interpreter = new WorkerInterpreter(host.workers()::nanoTime, host.limitBytes(), luaLimitBytes);

@@ -9,13 +9,13 @@ import io.engramdb.node.script.PortableScript;
 import io.engramdb.node.script.ScriptHost;
 import io.engramdb.node.script.WorkerInterpreter;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.commands.Answer;
+import io.engramdb.node.transaction.commands.CommandResult;
 import io.engramdb.node.transaction.commands.Invocation;
 import io.engramdb.node.transaction.commands.ScriptRunner;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
   private static final int MAX_WORKERS = 4;
   private static final Comparator<ScriptExecution> OLDEST_FIRST =
-      Comparator.comparing(execution -> execution.attempt.age, Messages::compare);
+      Comparator.comparing(execution -> execution.attempt.age, Protos::compare);
 
-  private final Host host;
+  private final TransactionHost host;
   private final TransactionLog log;
   private final ScriptSteps.Tools tools;
   private final MemoryBudget budget;
@@ -49,7 +49,7 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
   private final Queue<ScriptExecution> waiting = new PriorityQueue<>(OLDEST_FIRST);
   private volatile boolean stopped;
 
-  public Scripts(Host host, Scratch scratch, TransactionLog log) {
+  public Scripts(TransactionHost host, ScratchDatabases scratch, TransactionLog log) {
     this.host = host;
     this.log = log;
     tools = new ScriptSteps.Tools(host, scratch, StepRunner.live(host.shard()));
@@ -68,10 +68,10 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
   }
 
   @Override
-  public CompletableFuture<Answer> run(
+  public CompletableFuture<CommandResult> run(
       Attempt attempt,
       Invocation command,
-      Function<Invocation, CompletableFuture<Answer>> crossings) {
+      Function<Invocation, CompletableFuture<CommandResult>> crossings) {
     List<DatabaseKey> keys =
         command.keys().stream().map(Use::key).filter(attempt.scripts::declare).toList();
     return attempt
@@ -80,7 +80,7 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
   }
 
   /** The attempt must not commit with, or answer from, a library that may yet be lost (R16). */
-  private CompletableFuture<Answer> afterScriptsCommit(CompletableFuture<Answer> answer) {
+  private CompletableFuture<CommandResult> afterScriptsCommit(CompletableFuture<CommandResult> answer) {
     if (!tools.live().hasUncommittedScripts()) {
       return answer;
     }
@@ -94,21 +94,21 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
         });
   }
 
-  private CompletableFuture<Answer> start(
+  private CompletableFuture<CommandResult> start(
       Attempt attempt,
       Invocation command,
-      Function<Invocation, CompletableFuture<Answer>> crossings) {
+      Function<Invocation, CompletableFuture<CommandResult>> crossings) {
     PortableScript script;
     try {
       script = host.scripts().export(tools.live(), command.spec(), command.args());
     } catch (CommandError error) {
-      return CompletableFuture.completedFuture(Answer.of(EncodedReply.error(error)));
+      return CompletableFuture.completedFuture(CommandResult.of(EncodedReply.error(error)));
     }
     if (!host.isLeading()) {
       throw Interruption.RETRY;
     }
     // A function that only read may have been replaced.
-    if (script.mayWrite() && attempt.locking != Locking.EXCLUSIVE) {
+    if (script.mayWrite() && attempt.lockMode != LockMode.EXCLUSIVE) {
       throw Interruption.WRITES;
     }
     ScriptSteps steps = new ScriptSteps(tools, attempt, command, crossings, script.allowsOom());

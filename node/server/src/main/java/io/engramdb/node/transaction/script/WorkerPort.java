@@ -9,7 +9,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.RespReplay;
 import io.engramdb.node.command.ScriptPort;
 import io.engramdb.node.command.ScriptPort.Obstacle;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -26,7 +26,7 @@ final class WorkerPort implements ScriptPort {
   /** The limit that has stopped the script after a write. */
   @Nullable CommandError exceededLimit;
 
-  private final Host host;
+  private final TransactionHost host;
   private final ScriptExecution execution;
   private final CommandTable table;
   private final Obstacle obstacle;
@@ -39,7 +39,7 @@ final class WorkerPort implements ScriptPort {
   private long writes;
 
   /** On the shard thread. */
-  WorkerPort(Host host, ScriptExecution execution, ScriptPort shard) {
+  WorkerPort(TransactionHost host, ScriptExecution execution, ScriptPort shard) {
     this.host = host;
     this.execution = execution;
     table = host.shard().executor().clientTable();
@@ -109,7 +109,7 @@ final class WorkerPort implements ScriptPort {
   public void rejected(@Nullable CommandSpec spec, CommandError error) {
     onShard(
         steps -> {
-          steps.journal.rejected(spec, error);
+          steps.callReport.rejected(spec, error);
           return CompletableFuture.completedFuture(error);
         });
   }

@@ -2,7 +2,7 @@ package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.shard.ReadConfirmer;
 import io.engramdb.node.shard.RecordPosition;
-import io.engramdb.node.transaction.common.Locking;
+import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -42,8 +42,8 @@ public final class TransactionMutants {
   static final class WrittenKeys {
     private WrittenKeys() {}
 
-    static @Nullable Draft take(Drafts drafts, AttemptId id, long ticket) {
-      Draft draft = drafts.take(id, ticket);
+    static @Nullable Draft take(Drafts drafts, AttemptId id, long draftId) {
+      Draft draft = drafts.take(id, draftId);
       if (draft != null) {
         draft.keys.retainAll(draft.changed.keySet());
       }
@@ -55,11 +55,11 @@ public final class TransactionMutants {
   static final class AnyDraft {
     private AnyDraft() {}
 
-    static Draft take(Drafts drafts, AttemptId id, long ticket) {
-      Draft draft = drafts.take(id, ticket);
+    static Draft take(Drafts drafts, AttemptId id, long draftId) {
+      Draft draft = drafts.take(id, draftId);
       return draft != null
           ? draft
-          : new Draft(id, ticket, Age.getDefaultInstance(), Locking.EXCLUSIVE);
+          : new Draft(id, draftId, Age.getDefaultInstance(), LockMode.EXCLUSIVE);
     }
   }
 }

@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param scores for each member, null if it is absent. In a set, every score is 1
  */
-record Members(List<byte[]> names, List<byte @Nullable []> scores) {
+record MemberScores(List<byte[]> names, List<byte @Nullable []> scores) {
   private static final byte[] ONE = Resp.ascii("1");
 
   static boolean isSorted(Operands operands, DatabaseKey key) {
     return operands.summary(key).type().equals(ValueType.SORTED_SET.wireName());
   }
 
-  static Members ofSet(List<byte[]> names) {
-    return new Members(names, Collections.<byte @Nullable []>nCopies(names.size(), ONE));
+  static MemberScores ofSet(List<byte[]> names) {
+    return new MemberScores(names, Collections.<byte @Nullable []>nCopies(names.size(), ONE));
   }
 
   /** Reads a reply to WITHSCORES. */
-  static Members ofPairs(byte[] reply) {
-    Members members = new Members(new ArrayList<>(), new ArrayList<>());
-    for (Iterator<byte[]> words = Words.ofReply(Operands.checked(reply)).iterator();
+  static MemberScores ofPairs(byte[] reply) {
+    MemberScores members = new MemberScores(new ArrayList<>(), new ArrayList<>());
+    for (Iterator<byte[]> words = RequestBuilder.ofReply(Operands.checked(reply)).iterator();
         words.hasNext(); ) {
       members.names.add(words.next());
       members.scores.add(words.next());
@@ -41,13 +41,13 @@ record Members(List<byte[]> names, List<byte @Nullable []> scores) {
     return members;
   }
 
-  static CompletableFuture<Members> lookUp(Operands operands, DatabaseKey key, List<byte[]> names) {
+  static CompletableFuture<MemberScores> lookUp(Operands operands, DatabaseKey key, List<byte[]> names) {
     if (names.isEmpty()) {
       return completedFuture(ofSet(names));
     }
     boolean sorted = isSorted(operands, key);
     return operands
-        .ask(key, new Words(sorted ? "zmscore" : "smismember", key).addAll(names))
+        .ask(key, new RequestBuilder(sorted ? "zmscore" : "smismember", key).addAll(names))
         .thenApply(
             reply -> {
               List<byte @Nullable []> scores = new ArrayList<>();
@@ -58,7 +58,7 @@ record Members(List<byte[]> names, List<byte @Nullable []> scores) {
                   scores.add(Resp.number(each) == 0 ? null : ONE);
                 }
               }
-              return new Members(names, scores);
+              return new MemberScores(names, scores);
             });
   }
 

@@ -10,47 +10,47 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Builds a request of the coordinator's own. */
-final class Words {
+final class RequestBuilder {
   private final List<byte[]> words = new ArrayList<>();
 
-  Words(String command) {
+  RequestBuilder(String command) {
     add(command);
   }
 
-  Words(String command, DatabaseKey key) {
+  RequestBuilder(String command, DatabaseKey key) {
     add(command).add(key);
   }
 
-  Words add(byte[] word) {
+  RequestBuilder add(byte[] word) {
     words.add(word);
     return this;
   }
 
-  Words add(String word) {
+  RequestBuilder add(String word) {
     return add(Resp.ascii(word));
   }
 
-  Words add(long number) {
+  RequestBuilder add(long number) {
     return add(Numbers.bytes(number));
   }
 
-  Words add(DatabaseKey key) {
+  RequestBuilder add(DatabaseKey key) {
     return add(key.name().array());
   }
 
-  Words addAll(List<byte[]> more) {
+  RequestBuilder addAll(List<byte[]> more) {
     words.addAll(more);
     return this;
   }
 
   /** Adds the words of a request from {@code from} to before {@code to}. */
-  Words addAll(Args args, int from, int to) {
+  RequestBuilder addAll(Args args, int from, int to) {
     IntStream.range(from, to).mapToObj(args::copy).forEach(words::add);
     return this;
   }
 
   /** Adds the number of keys, and the keys. */
-  Words addCounted(List<DatabaseKey> keys) {
+  RequestBuilder addCounted(List<DatabaseKey> keys) {
     add(keys.size());
     keys.forEach(this::add);
     return this;

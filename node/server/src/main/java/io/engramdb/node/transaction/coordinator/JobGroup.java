@@ -6,8 +6,8 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.common.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Jobs that run as one transaction, in their order, and share its commits. It makes attempts until
  * one commits or its jobs fail.
  */
-final class Group {
+final class JobGroup {
 
   private static final long MAX_PAUSE_MS = 50;
 
@@ -44,31 +44,31 @@ final class Group {
 
   final List<DatabaseKey> claims = new ArrayList<>();
 
-  private final Host host;
+  private final TransactionHost host;
   private final Coordinator coordinator;
   private @Nullable Attempt attempt;
   private List<Runnable> deliveries = List.of();
-  private Locking locking;
+  private LockMode lockMode;
   private boolean metSilentShard;
   private int failures;
   private long patientSinceMs;
 
   /** The participant that must answer before the next attempt takes any lock. */
-  private @Nullable Channel absent;
+  private @Nullable Branch absent;
 
   private long tickedMs;
 
-  Group(Host host, Coordinator coordinator, List<Job<?>> jobs) {
+  JobGroup(TransactionHost host, Coordinator coordinator, List<Job<?>> jobs) {
     this.host = host;
     patientSinceMs = host.clockMs();
     this.coordinator = coordinator;
     this.jobs = new ArrayList<>(jobs);
     Job<?> first = jobs.getFirst();
     if (first.mode != Job.Mode.READ) {
-      locking = Locking.EXCLUSIVE;
+      lockMode = LockMode.EXCLUSIVE;
     } else {
       // A script may hold its locks for long, so it always tries without them first.
-      locking = first.scripts > 0 ? Locking.NONE : coordinator.lockingOfReads();
+      lockMode = first.scripts > 0 ? LockMode.NONE : coordinator.lockingOfReads();
     }
   }
 
@@ -104,7 +104,7 @@ final class Group {
       coordinator.ended(this);
     } else if (isSlow() && jobs.size() > 1) {
       disband();
-    } else if (coordinator.decisions.mayDecide()) {
+    } else if (coordinator.twoPhaseCommit.mayDecide()) {
       runOrProbe();
     } else if (host.shard().state().leads() && !host.isLeading()) {
       host.scheduler().schedule(this::start, MAX_PAUSE_MS);
@@ -152,7 +152,7 @@ final class Group {
   }
 
   private void runOrProbe() {
-    Channel awaited = absent;
+    Branch awaited = absent;
     if (awaited == null || slotsOf(awaited).isEmpty()) {
       absent = null;
       run();
@@ -168,12 +168,12 @@ final class Group {
         this::fail);
   }
 
-  private SlotSet slotsOf(Channel channel) {
-    return host.shards().owners().getOrDefault(channel.shard, SlotSet.NONE);
+  private SlotSet slotsOf(Branch branch) {
+    return host.shards().owners().getOrDefault(branch.shard, SlotSet.NONE);
   }
 
   /** Lets the jobs that do not need a silent shard go ahead, here and among the followers. */
-  private void standAside(Channel silent) {
+  private void standAside(Branch silent) {
     absent = silent;
     metSilentShard = true;
     renewPatience();
@@ -190,7 +190,7 @@ final class Group {
   }
 
   private void run() {
-    Attempt current = coordinator.newAttempt(jobs.getFirst().age, locking);
+    Attempt current = coordinator.newAttempt(jobs.getFirst().age, lockMode);
     attempt = current;
     tickedMs = host.clockMs();
     host.after(
@@ -236,7 +236,7 @@ final class Group {
 
   private void executed(Attempt current, List<Runnable> all) {
     if (current.isOver()
-        || locking != Locking.EXCLUSIVE
+        || lockMode != LockMode.EXCLUSIVE
         || !current.lag.isTooLong()
         || !host.isExtended()) {
       commit(current, all);
@@ -259,8 +259,8 @@ final class Group {
       deliveries = all;
 
       // A receipt must be in this shard's log, so it needs a decision.
-      boolean delegates = takes && current.receipts.isEmpty();
-      coordinator.decisions.commit(current, delegates, () -> coordinator.release(this));
+      boolean allowsOnePhase = takes && current.receipts.isEmpty();
+      coordinator.twoPhaseCommit.commit(current, allowsOnePhase, () -> coordinator.release(this));
     }
   }
 
@@ -277,8 +277,8 @@ final class Group {
       fail(Interruption.UNKNOWN);
       return;
     }
-    coordinator.decisions.abort(ended);
-    Channel silent = ended.unanswered();
+    coordinator.twoPhaseCommit.abort(ended);
+    Branch silent = ended.unanswered();
     if (silent != null) {
       standAside(silent);
     }
@@ -302,11 +302,11 @@ final class Group {
 
   private void chooseLocking(RuntimeException failure, boolean wasUnanswered) {
     if (failure.equals(Interruption.WRITES)) {
-      locking = Locking.EXCLUSIVE;
+      lockMode = LockMode.EXCLUSIVE;
     } else if (failure.equals(Interruption.UNLOCK)) {
-      locking = Locking.NONE;
-    } else if (failure.equals(Interruption.RETRY) && locking == Locking.NONE && !wasUnanswered) {
-      locking = Locking.SHARED;
+      lockMode = LockMode.NONE;
+    } else if (failure.equals(Interruption.RETRY) && lockMode == LockMode.NONE && !wasUnanswered) {
+      lockMode = LockMode.SHARED;
       coordinator.readConflicted();
     }
   }
@@ -333,9 +333,9 @@ final class Group {
       long halfMs = host.timeoutMs().getAsLong() / 2;
       metSilentShard |=
           current.state() == AttemptState.VOTING
-              || current.channels().stream().anyMatch(each -> each.isSilentFor(halfMs));
+              || current.branches().stream().anyMatch(each -> each.isSilentFor(halfMs));
       current.fail(TIMED_OUT);
-    } else if (locking == Locking.SHARED
+    } else if (lockMode == LockMode.SHARED
         && failures == 0
         && current.state() == AttemptState.EXECUTING
         && host.clockMs() - patientSinceMs > MAX_EAGER_LOCK_MS) {
@@ -343,7 +343,7 @@ final class Group {
     } else if (isSlow() && jobs.size() > 1 && current.state() == AttemptState.EXECUTING) {
       current.fail(Interruption.DISBAND);
     } else {
-      current.channels().forEach(Channel::keepAlive);
+      current.branches().forEach(Branch::keepAlive);
     }
   }
 

@@ -10,8 +10,8 @@ import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Room;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.TransactionEviction;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Coordinator;
 import io.engramdb.node.transaction.coordinator.Job;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the requests of this node's clients into jobs for its coordinator. */
-public final class Requests {
+public final class RequestDispatcher {
   /** A request up to this size is never refused. */
   private static final int SMALL_BYTES = 64 << 10;
 
@@ -34,18 +34,18 @@ public final class Requests {
   private static final int COPIES = 3;
 
   final Coordinator coordinator;
-  final Crossings crossings;
+  final CrossShardCommands crossings;
   final Calls calls;
 
-  /** The commands that wait for a bell. */
+  /** The commands that wait for a wakeup. */
   final Set<BlockedCommand> blocked = new LinkedHashSet<>();
 
-  private final Host host;
+  private final TransactionHost host;
   private final MemoryBudget budget;
   private final Runnable onActivity;
 
-  public Requests(
-      Host host, Calls calls, Coordinator coordinator, Crossings crossings, Runnable onActivity) {
+  public RequestDispatcher(
+      TransactionHost host, Calls calls, Coordinator coordinator, CrossShardCommands crossings, Runnable onActivity) {
     this.host = host;
     this.calls = calls;
     this.coordinator = coordinator;
@@ -68,7 +68,7 @@ public final class Requests {
     }
     BlockedCommand waiting = new BlockedCommand(host, this, command, reply::blocking);
     reply.blocksIn(waiting);
-    Supplier<CompletableFuture<Answer>> start =
+    Supplier<CompletableFuture<CommandResult>> start =
         () -> {
           host.scheduler().execute(waiting::tryOnce);
           return waiting.result;
@@ -76,17 +76,17 @@ public final class Requests {
     return reply.answeredBy(charged(TransactionState.heapBytesOf(args), start));
   }
 
-  private CompletableFuture<Answer> command(Invocation command) {
+  private CompletableFuture<CommandResult> command(Invocation command) {
     Set<DatabaseKey> keys = new LinkedHashSet<>();
     command.keys().forEach(use -> keys.add(use.key()));
     return run(
         command.onlyReads(),
-        Crossings.runsInSteps(command),
+        CrossShardCommands.runsInSteps(command),
         command.spec().runsScript() ? 1 : 0,
         keys,
         TransactionState.heapBytesOf(command.args()),
         attempt -> crossings.inOrder(attempt, command),
-        JobReceipt.<Answer>of(command.client(), Answer::forReceipt));
+        JobReceipt.<CommandResult>of(command.client(), CommandResult::forReceipt));
   }
 
   private CompletableFuture<ClientRequest.Output> transaction(QueuedCommands commands) {
@@ -119,7 +119,7 @@ public final class Requests {
     job.scripts = scripts;
     job.receipt = receipt;
     if (sizeBytes > SMALL_BYTES && sizeBytes <= 2L * host.limitBytes()) {
-      Room.forRequest(host, COPIES * sizeBytes, keys);
+      TransactionEviction.forRequest(host, COPIES * sizeBytes, keys);
     }
     return charged(
         sizeBytes,

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Databases in which commands run on values that the caller puts there, and that record what the
  * commands do. They are empty between two uses.
  */
-public final class Scratch implements KeyChangeListener {
+public final class ScratchDatabases implements KeyChangeListener {
   private static final byte[] DEL = Resp.ascii("del");
   private static final byte[] HDEL = Resp.ascii("hdel");
 
@@ -55,12 +55,12 @@ public final class Scratch implements KeyChangeListener {
 
   public final Set<DatabaseKey> missed = new LinkedHashSet<>();
 
-  private final Host host;
+  private final TransactionHost host;
   private final StepRunner runner;
   private final Set<DatabaseKey> added = new HashSet<>();
   private @Nullable KeyChangeListener eventCollector;
 
-  public Scratch(Host host) {
+  public ScratchDatabases(TransactionHost host) {
     this.host = host;
     runner = StepRunner.scratch(host.shard());
     runner.changes().subscribe(this);

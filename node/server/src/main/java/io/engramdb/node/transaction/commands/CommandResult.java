@@ -5,7 +5,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.JobReceipt;
-import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param script what a script has left to do after the commit
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-public record Answer(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Nullable Journal script)
+public record CommandResult(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Nullable CallReport script)
     implements ClientRequest.Output {
   /**
    * A command that has found nothing.
@@ -26,18 +26,18 @@ public record Answer(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Null
    * @param timeoutMs -1 for none
    * @param againInMs when it may find something although no key changes; -1 for never
    */
-  record Blocked(Args again, long timeoutMs, long againInMs, List<Bell.Line> lines) {}
+  record Blocked(Args again, long timeoutMs, long againInMs, List<Wakeup.Condition> conditions) {}
 
-  public static Answer of(byte[] reply) {
-    return new Answer(reply, null, null);
+  public static CommandResult of(byte[] reply) {
+    return new CommandResult(reply, null, null);
   }
 
-  public static Answer of(Result result) {
+  public static CommandResult of(Result result) {
     return of(result.getReply().toByteArray());
   }
 
-  public static Answer of(Blocked blocked) {
-    return new Answer(new byte[0], blocked, null);
+  public static CommandResult of(Blocked blocked) {
+    return new CommandResult(new byte[0], blocked, null);
   }
 
   /** Null while the command is blocked. */

@@ -7,7 +7,7 @@ import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.transaction.commands.Invocation;
 import io.engramdb.node.transaction.commands.ScriptRunner;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The calls of a script. They wait for the commit, so that monitors and the statistics see nothing
  * of an attempt that is repeated.
  */
-final class ScriptJournal implements ScriptRunner.Journal {
+final class ScriptCallReport implements ScriptRunner.CallReport {
   /** Beyond this, a script's calls are reported while it runs. */
   private static final long MAX_REPORT_BYTES = 64 << 10;
 
@@ -25,14 +25,14 @@ final class ScriptJournal implements ScriptRunner.Journal {
   /** The script's reply, if that is an error. */
   @Nullable CommandError failure;
 
-  private final Host host;
+  private final TransactionHost host;
 
   private final ClientState client;
   private final List<Report> reports = new ArrayList<>();
 
   private long reportBytes;
 
-  ScriptJournal(Host host, Invocation script) {
+  ScriptCallReport(TransactionHost host, Invocation script) {
     this.host = host;
 
     client = script.client();

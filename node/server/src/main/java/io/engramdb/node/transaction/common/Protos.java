@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Converts between the engine's types and the protocol's messages. */
-public final class Messages {
-  private Messages() {}
+public final class Protos {
+  private Protos() {}
 
   /** The array must not change afterwards. */
   public static ByteString wrap(byte[] bytes) {
@@ -130,7 +130,7 @@ public final class Messages {
 
   public static Wait waitOf(KeyWait wait, long nowMs) {
     return Wait.newBuilder()
-        .addAllWords(Messages.wordsOf(wait.request()))
+        .addAllWords(Protos.wordsOf(wait.request()))
         .setTimeoutMs(wait.deadlineMs() == Long.MAX_VALUE ? -1 : wait.deadlineMs() - nowMs)
         .setAlsoWhenGone(wait.alsoWhenGone())
         .setAgainInMs(wait.againMs() == Long.MAX_VALUE ? -1 : Math.max(1, wait.againMs() - nowMs))

@@ -13,8 +13,8 @@ import java.util.List;
  * What the commands without data of a transaction answer, and how they leave the connection. A
  * receipt or a marker needs both before the decision, when nothing may change yet.
  */
-record Preview(List<Answer> replies, QueuedSettings settings) {
-  private static final Answer OK = Answer.of(Resp.ascii("+OK\r\n"));
+record ReplyPreview(List<CommandResult> replies, QueuedSettings settings) {
+  private static final CommandResult OK = CommandResult.of(Resp.ascii("+OK\r\n"));
 
   /** Whether a command leaves no trace apart from the settings. */
   static boolean isPossible(CommandSpec spec) {
@@ -26,14 +26,14 @@ record Preview(List<Answer> replies, QueuedSettings settings) {
   }
 
   /** Runs the commands in their order, and then restores the client's settings. */
-  static Preview of(List<Invocation> commands, ClientState client, Crossings crossings) {
+  static ReplyPreview of(List<Invocation> commands, ClientState client, CrossShardCommands crossings) {
     QueuedSettings before = QueuedSettings.of(client);
     try {
-      List<Answer> replies = new ArrayList<>();
+      List<CommandResult> replies = new ArrayList<>();
       for (Invocation command : commands) {
         replies.add(isUnwatch(command.spec()) ? OK : crossings.onConnection(command));
       }
-      return new Preview(replies, QueuedSettings.of(client));
+      return new ReplyPreview(replies, QueuedSettings.of(client));
     } finally {
       before.applyTo(client);
     }

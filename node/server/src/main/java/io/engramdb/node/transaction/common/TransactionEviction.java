@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
  * Evicts keys, or moves values to flash, for a transaction that does not fit into the heap, as the
  * executor does for a command. The transaction's own keys are spared. Only between commands.
  */
-public final class Room {
-  private Room() {}
+public final class TransactionEviction {
+  private TransactionEviction() {}
 
   /** Tries to make the budget admit a request of that cost. */
-  public static void forRequest(Host host, long bytes, Collection<DatabaseKey> keys) {
+  public static void forRequest(TransactionHost host, long bytes, Collection<DatabaseKey> keys) {
     MemoryBudget budget = host.shard().memory().budget();
     if (budget.admitsRequestBytes(bytes)) {
       return;
@@ -30,9 +30,9 @@ public final class Room {
     budget.roomMaker().makeRoom(new Shortage(2 * bytes, wantedBytes, 0, false, spared(keys)));
   }
 
-  /** For a failure of {@link Scratch#use}. Returns whether the data have shrunk for another try. */
+  /** For a failure of {@link ScratchDatabases#use}. Returns whether the data have shrunk for another try. */
   public static boolean afterFailure(
-      Host host, RuntimeException failure, Collection<DatabaseKey> keys) {
+      TransactionHost host, RuntimeException failure, Collection<DatabaseKey> keys) {
     MemoryBudget budget = host.shard().memory().budget();
     MemoryBudget.Exceeded refusal = host.shard().memory().refusal();
     if (refusal == null || !failure.equals(CommandError.DOES_NOT_FIT)) {

@@ -2,9 +2,9 @@ package io.engramdb.node.transaction.coordinator;
 
 import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Timeouts;
 import io.engramdb.node.transaction.v1.Execute;
 import io.engramdb.node.transaction.v1.Reply;
@@ -16,10 +16,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** An attempt's steps for one participant. They run in order, and travel together if they can. */
-final class Channel {
+/** One participant's part of an attempt. Its steps run in order, and share calls if they can. */
+final class Branch {
   private static final long CALL_TIMEOUT_MS = 3 * Timeouts.CALL_WAIT_MS;
-  private static final long KEEP_MS = 500;
+  private static final long KEEP_ALIVE_MS = 500;
 
   private record Pending(Step step, boolean trial, CompletableFuture<Result> result) {
     boolean travelsWith(Pending other) {
@@ -29,17 +29,17 @@ final class Channel {
 
   final String shard;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Attempt attempt;
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
-  private long ticket;
+  private long draftId;
   private boolean wrote;
   private long sequence;
   private boolean busy;
   private boolean restarts;
   private long sentMs;
 
-  Channel(Host host, Attempt attempt, String shard) {
+  Branch(TransactionHost host, Attempt attempt, String shard) {
     this.host = host;
     this.attempt = attempt;
     this.shard = shard;
@@ -58,8 +58,8 @@ final class Channel {
     return add(Step.newBuilder().setInternal(true).build(), false);
   }
 
-  long ticket() {
-    return ticket;
+  long draftId() {
+    return draftId;
   }
 
   /** Whether the draft has effects. */
@@ -97,8 +97,8 @@ final class Channel {
         Execute.newBuilder()
             .setSequence(++sequence)
             .setAge(attempt.age)
-            .setLocks(attempt.locking != Locking.NONE)
-            .setShares(attempt.locking == Locking.SHARED)
+            .setLocks(attempt.lockMode != LockMode.NONE)
+            .setShares(attempt.lockMode == LockMode.SHARED)
             .setRestarts(restarts)
             .setStandstillMs((int) attempt.lag.standstillMs())
             .setTrial(steps.getFirst().trial());
@@ -116,14 +116,14 @@ final class Channel {
   }
 
   Request.Builder request(Kind kind) {
-    return Messages.request(kind, attempt.id).setTicket(ticket);
+    return Protos.request(kind, attempt.id).setDraftId(draftId);
   }
 
   private void received(List<Pending> steps, long sinceMs, Reply reply) {
     if (attempt.isOver()) {
       return;
     }
-    ticket = reply.getTicket();
+    draftId = reply.getDraftId();
     switch (reply.getStatus()) {
       case OK -> {
         attempt.lag.answered(shard, sinceMs, sentMs, reply);
@@ -136,7 +136,7 @@ final class Channel {
           attempt.fail(KeyLocks.LOCKED);
         }
       }
-      case REFUSED -> attempt.fail(Messages.errorOf(reply));
+      case REFUSED -> attempt.fail(Protos.errorOf(reply));
       case UNKNOWN -> attempt.failForSilenceOf(this);
       default -> attempt.fail(Interruption.RETRY);
     }
@@ -161,14 +161,14 @@ final class Channel {
 
   /** Keeps the draft from timing out while the attempt is busy elsewhere. */
   void keepAlive() {
-    if (!busy && ticket != 0 && host.clockMs() - sentMs >= KEEP_MS) {
+    if (!busy && draftId != 0 && host.clockMs() - sentMs >= KEEP_ALIVE_MS) {
       sentMs = host.clockMs();
       RunningScript script = attempt.scripts.running();
       host.after(
-          attempt.calls.call(shard, request(Kind.KEEP).build(), CALL_TIMEOUT_MS),
+          attempt.calls.call(shard, request(Kind.KEEP_ALIVE).build(), CALL_TIMEOUT_MS),
           reply -> {
             // Otherwise the next call notices the loss, or a prepare has taken the draft.
-            if (reply.getStatus() == Reply.Status.LOST
+            if (reply.getStatus() == Reply.Status.ABORTED
                 && script != null
                 && script.equals(attempt.scripts.running())) {
               attempt.fail(Interruption.RETRY);
@@ -182,7 +182,7 @@ final class Channel {
   CompletableFuture<Boolean> probe() {
     return attempt
         .calls
-        .call(shard, request(Kind.KEEP).build(), Timeouts.CALL_WAIT_MS)
+        .call(shard, request(Kind.KEEP_ALIVE).build(), Timeouts.CALL_WAIT_MS)
         .thenApply(reply -> reply.getStatus() != Reply.Status.UNKNOWN);
   }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param clients finds the session of a client by its id
  * @param timeoutMs how long a request may remain undecided
  */
-public record Host(
+public record TransactionHost(
     Shard shard,
     ShardScheduler scheduler,
     Shards shards,

@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Moves one element between two keys, so that only the element travels. */
-final class Moves {
+final class ElementMoves {
   static final String NO_TYPE = "none";
 
-  private Moves() {}
+  private ElementMoves() {}
 
   /** LMOVE and its relatives. {@code none} is the answer without a source. */
-  static CompletableFuture<Answer> ofList(Attempt attempt, Invocation command, Answer none) {
+  static CompletableFuture<CommandResult> ofList(Attempt attempt, Invocation command, CommandResult none) {
     Args args = command.args();
     // RPOPLPUSH and BRPOPLPUSH name no sides.
     boolean fromHead = args.count() >= 5 && args.is(3, "LEFT");
@@ -44,11 +44,11 @@ final class Moves {
   }
 
   /** SMOVE. */
-  static CompletableFuture<Answer> ofSet(Attempt attempt, Invocation command) {
+  static CompletableFuture<CommandResult> ofSet(Attempt attempt, Invocation command) {
     DatabaseKey source = command.keys().get(0).key();
     DatabaseKey target = command.keys().get(1).key();
     byte[] member = command.args().copy(3);
-    Answer none = Answer.of(EncodedReply.header(':', 0));
+    CommandResult none = CommandResult.of(EncodedReply.header(':', 0));
     return checked(
         attempt,
         command,
@@ -65,13 +65,13 @@ final class Moves {
   }
 
   /** Checks the types of both keys in Redis' order, and then passes on the reply of the peek. */
-  private static CompletableFuture<Answer> checked(
+  private static CompletableFuture<CommandResult> checked(
       Attempt attempt,
       Invocation command,
       ValueType type,
       Step.Builder peek,
-      Answer none,
-      Function<byte[], CompletableFuture<Answer>> move) {
+      CommandResult none,
+      Function<byte[], CompletableFuture<CommandResult>> move) {
     List<Use> keys = command.keys();
     var types = Attempt.all(keys.stream().map(use -> Pops.typeOf(attempt, command, use)).toList());
     // Only the removal counts as an access.
@@ -87,12 +87,12 @@ final class Moves {
               return found.stream().allMatch(List.of(NO_TYPE, type.wireName())::contains)
                   ? move.apply(peeked.join().getReply().toByteArray())
                   : CompletableFuture.completedFuture(
-                      Answer.of(EncodedReply.error(CommandError.WRONG_TYPE)));
+                      CommandResult.of(EncodedReply.error(CommandError.WRONG_TYPE)));
             });
   }
 
-  private static CompletableFuture<Answer> both(
+  private static CompletableFuture<CommandResult> both(
       CompletableFuture<Result> removal, CompletableFuture<Result> addition, byte[] reply) {
-    return removal.thenCombine(addition, (_, _) -> Answer.of(reply));
+    return removal.thenCombine(addition, (_, _) -> CommandResult.of(reply));
   }
 }

@@ -10,12 +10,12 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Locking;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
-import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Reply.Status;
 import io.engramdb.node.transaction.v1.Step;
@@ -31,21 +31,21 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells the coordinators of blocked commands when to try again. A bell takes no element. A key
- * rings one consuming bell at a time, and the next if it is still ready after a change or a tick.
+ * Tells the coordinators of blocked commands when to try again. A wakeup takes no element. A key
+ * fires one consuming wakeup at a time, and the next if it is still ready after a change or a tick.
  */
-public final class Bells implements KeyChangeListener {
-  private record Waiter(AttemptId id, Bell bell, long untilMs, CompletableFuture<Reply> reply) {}
+public final class Wakeups implements KeyChangeListener {
+  private record Waiter(AttemptId id, Wakeup wakeup, long untilMs, CompletableFuture<Reply> reply) {}
 
   private static final Comparator<Waiter> OLDEST_FIRST =
-      Comparator.<Waiter, Age>comparing(waiter -> waiter.bell().getAge(), Messages::compare)
+      Comparator.<Waiter, Age>comparing(waiter -> waiter.wakeup().getAge(), Protos::compare)
           .thenComparingLong(waiter -> waiter.id().getNumber());
 
-  private final Host host;
+  private final TransactionHost host;
   private final Shard shard;
   private final DraftRunner runner;
   private final Map<AttemptId, Waiter> waiters = new LinkedHashMap<>();
-  private final Map<DatabaseKey, TreeMap<Waiter, Bell.Line>> lines = new HashMap<>();
+  private final Map<DatabaseKey, TreeMap<Waiter, Wakeup.Condition>> conditions = new HashMap<>();
   private final Set<DatabaseKey> changed = new LinkedHashSet<>();
 
   /** The keys to check at the next tick, although they may not change. */
@@ -53,7 +53,7 @@ public final class Bells implements KeyChangeListener {
 
   private long heapBytes;
 
-  public Bells(Host host, DraftRunner runner) {
+  public Wakeups(TransactionHost host, DraftRunner runner) {
     this.host = host;
     this.runner = runner;
     shard = host.shard();
@@ -64,52 +64,52 @@ public final class Bells implements KeyChangeListener {
     return waiters.size();
   }
 
-  public CompletableFuture<Reply> add(AttemptId id, Bell bell) {
-    if (waiters.containsKey(id) || !serves(bell)) {
-      return CompletableFuture.completedFuture(Messages.reply(Status.LOST));
+  public CompletableFuture<Reply> add(AttemptId id, Wakeup wakeup) {
+    if (waiters.containsKey(id) || !serves(wakeup)) {
+      return CompletableFuture.completedFuture(Protos.reply(Status.ABORTED));
     }
     Waiter waiter =
-        new Waiter(id, bell, host.clockMs() + bell.getWaitMs(), new CompletableFuture<>());
+        new Waiter(id, wakeup, host.clockMs() + wakeup.getWaitMs(), new CompletableFuture<>());
     if (waiters.isEmpty()) {
       shard.changes().subscribe(this);
     }
     waiters.put(id, waiter);
-    heapBytes += costOf(bell);
-    for (Bell.Line line : bell.getLinesList()) {
-      lines.computeIfAbsent(keyOf(line), _ -> new TreeMap<>(OLDEST_FIRST)).put(waiter, line);
+    heapBytes += costOf(wakeup);
+    for (Wakeup.Condition condition : wakeup.getConditionsList()) {
+      conditions.computeIfAbsent(keyOf(condition), _ -> new TreeMap<>(OLDEST_FIRST)).put(waiter, condition);
     }
-    if (bell.getLinesList().stream().anyMatch(this::isReady)) {
-      ring(waiter, Status.OK);
+    if (wakeup.getConditionsList().stream().anyMatch(this::isReady)) {
+      fire(waiter, Status.OK);
     }
     return waiter.reply();
   }
 
-  private static long costOf(Bell bell) {
-    return bell.getSerializedSize() + 256L * bell.getLinesCount();
+  private static long costOf(Wakeup wakeup) {
+    return wakeup.getSerializedSize() + 256L * wakeup.getConditionsCount();
   }
 
-  private static DatabaseKey keyOf(Bell.Line line) {
-    return Messages.keyOf(line.getKey());
+  private static DatabaseKey keyOf(Wakeup.Condition condition) {
+    return Protos.keyOf(condition.getKey());
   }
 
-  private boolean serves(Bell bell) {
-    return bell.getLinesList().stream()
-        .allMatch(line -> host.shards().serves(RequestKeys.slotOf(keyOf(line))));
+  private boolean serves(Wakeup wakeup) {
+    return wakeup.getConditionsList().stream()
+        .allMatch(condition -> host.shards().serves(RequestKeys.slotOf(keyOf(condition))));
   }
 
   public void cancel(AttemptId id) {
     Waiter waiter = waiters.get(id);
     if (waiter != null) {
-      ring(waiter, Status.LOST);
+      fire(waiter, Status.ABORTED);
     }
   }
 
-  private void ring(Waiter waiter, Status status) {
+  private void fire(Waiter waiter, Status status) {
     waiters.remove(waiter.id());
-    heapBytes -= costOf(waiter.bell());
-    for (Bell.Line line : waiter.bell().getLinesList()) {
-      lines.computeIfPresent(
-          keyOf(line),
+    heapBytes -= costOf(waiter.wakeup());
+    for (Wakeup.Condition condition : waiter.wakeup().getConditionsList()) {
+      conditions.computeIfPresent(
+          keyOf(condition),
           (_, others) -> {
             others.remove(waiter);
             return others.isEmpty() ? null : others;
@@ -118,14 +118,14 @@ public final class Bells implements KeyChangeListener {
     if (waiters.isEmpty()) {
       shard.changes().unsubscribe(this);
     }
-    waiter.reply().complete(Messages.reply(status));
+    waiter.reply().complete(Protos.reply(status));
   }
 
-  private boolean isReady(Bell.Line line) {
-    DatabaseKey key = keyOf(line);
+  private boolean isReady(Wakeup.Condition condition) {
+    DatabaseKey key = keyOf(condition);
     ValueType type = shard.keyspaces().database(key.database()).typeOf(key.name().array());
-    boolean suits = line.getAlsoWhenGone() || (type != null && type.name().equals(line.getType()));
-    return suits && (!line.hasProbe() || !blocks(line.getProbe(), key));
+    boolean suits = condition.getAlsoWhenGone() || (type != null && type.name().equals(condition.getType()));
+    return suits && (!condition.hasProbe() || !blocks(condition.getProbe(), key));
   }
 
   /** Whatever goes wrong here, the command itself will report. */
@@ -134,7 +134,7 @@ public final class Bells implements KeyChangeListener {
       shard.beginTurn();
       runner.expire(key);
       Draft trial =
-          new Draft(AttemptId.getDefaultInstance(), 0, Age.getDefaultInstance(), Locking.NONE);
+          new Draft(AttemptId.getDefaultInstance(), 0, Age.getDefaultInstance(), LockMode.NONE);
       DraftCall call = new DraftCall(List.of(probe), true, shard.commandTable(), 0);
       return runner.run(trial, call).getFirst().hasWait();
     } catch (CommandError | ColdReadException failure) {
@@ -143,20 +143,20 @@ public final class Bells implements KeyChangeListener {
   }
 
   private void check(DatabaseKey key) {
-    TreeMap<Waiter, Bell.Line> line = lines.get(key);
-    if (line == null || !host.isLeading()) {
+    TreeMap<Waiter, Wakeup.Condition> queue = conditions.get(key);
+    if (queue == null || !host.isLeading()) {
       return;
     }
     boolean taken = false;
     Set<ByteString> blocking = new HashSet<>();
-    for (Waiter waiter : List.copyOf(line.keySet())) {
-      boolean consumes = waiter.bell().getConsumes();
-      Bell.Line own = line.get(waiter);
+    for (Waiter waiter : List.copyOf(queue.keySet())) {
+      boolean consumes = waiter.wakeup().getConsumes();
+      Wakeup.Condition own = queue.get(waiter);
       if ((taken && consumes) || own == null || blocking.contains(own.getSignature())) {
         continue;
       }
       if (isReady(own)) {
-        ring(waiter, Status.OK);
+        fire(waiter, Status.OK);
         taken |= consumes;
       } else if (own.hasProbe()) {
         blocking.add(own.getSignature());
@@ -176,10 +176,10 @@ public final class Bells implements KeyChangeListener {
   public void tick() {
     long nowMs = host.clockMs();
     for (Waiter waiter : List.copyOf(waiters.values())) {
-      if (!serves(waiter.bell())) {
-        ring(waiter, Status.LOST);
+      if (!serves(waiter.wakeup())) {
+        fire(waiter, Status.ABORTED);
       } else if (nowMs >= waiter.untilMs()) {
-        ring(waiter, Status.WAITING);
+        fire(waiter, Status.WAITING);
       }
     }
     checkAll(pending);
@@ -196,7 +196,7 @@ public final class Bells implements KeyChangeListener {
   @Override
   public void changing(int database, Entry entry) {
     DatabaseKey key = DatabaseKey.of(database, entry);
-    if (lines.containsKey(key)) {
+    if (conditions.containsKey(key)) {
       signal(key);
     }
   }
@@ -208,6 +208,6 @@ public final class Bells implements KeyChangeListener {
 
   @Override
   public void changingAll(int database) {
-    lines.keySet().forEach(this::signal);
+    conditions.keySet().forEach(this::signal);
   }
 }

@@ -8,25 +8,25 @@ import io.engramdb.node.command.KeyGroups;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.common.Host;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.TransactionHost;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
-import io.engramdb.node.transaction.common.Scratch;
+import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.coordinator.Attempt;
-import io.engramdb.node.transaction.v1.Bell;
+import io.engramdb.node.transaction.v1.Wakeup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Runs a command within an attempt, in the way that its row of the command table states. */
-public final class Crossings {
-  private final Host host;
-  private final Scratch scratch;
+public final class CrossShardCommands {
+  private final TransactionHost host;
+  private final ScratchDatabases scratch;
   private final ScriptRunner scripts;
   private final StepRunner live;
 
-  public Crossings(Host host, Scratch scratch, ScriptRunner scripts) {
+  public CrossShardCommands(TransactionHost host, ScratchDatabases scratch, ScriptRunner scripts) {
     this.host = host;
     this.scratch = scratch;
     this.scripts = scripts;
@@ -34,7 +34,7 @@ public final class Crossings {
   }
 
   /** Runs the command after those that the attempt already has. */
-  CompletableFuture<Answer> inOrder(Attempt attempt, Invocation command) {
+  CompletableFuture<CommandResult> inOrder(Attempt attempt, Invocation command) {
     return attempt.inOrder(runsInSteps(command), () -> run(attempt, command));
   }
 
@@ -50,13 +50,13 @@ public final class Crossings {
   }
 
   /** Runs the command at once. */
-  CompletableFuture<Answer> run(Attempt attempt, Invocation command) {
+  CompletableFuture<CommandResult> run(Attempt attempt, Invocation command) {
     if (command.spec().runsScript()) {
       return scripts.run(attempt, command, nested -> run(attempt, nested));
     }
     if (command.publishes()) {
       return CompletableFuture.completedFuture(
-          Answer.of(attempt.publish(command.spec(), command.args(), command.database())));
+          CommandResult.of(attempt.publish(command.spec(), command.args(), command.database())));
     }
     if (command.spec().listsDatabase()) {
       return unlessMalformed(command, _ -> new Listings(attempt, command).run());
@@ -67,8 +67,8 @@ public final class Crossings {
     }
     if (!crosses(command, keys)) {
       return attempt
-          .run(keys.getFirst().key(), command.step(Messages.wordsOf(command.args())))
-          .thenApply(Answer::of);
+          .run(keys.getFirst().key(), command.step(Protos.wordsOf(command.args())))
+          .thenApply(CommandResult::of);
     }
     return switch (command.spec().crossing().way()) {
       case GATHER -> new Gathering(host, scratch, attempt, command).run();
@@ -81,15 +81,15 @@ public final class Crossings {
               ? StreamReads.run(attempt, command)
               : CompletableFuture.completedFuture(withoutData(command));
       case FIRST_FOUND -> unlessMalformed(command, none -> Pops.run(attempt, command, none));
-      case LIST_MOVE -> unlessMalformed(command, none -> Moves.ofList(attempt, command, none));
-      case SET_MOVE -> Moves.ofSet(attempt, command);
+      case LIST_MOVE -> unlessMalformed(command, none -> ElementMoves.ofList(attempt, command, none));
+      case SET_MOVE -> ElementMoves.ofSet(attempt, command);
       case NONE -> throw CommandError.CROSS_SLOT;
     };
   }
 
-  private CompletableFuture<Answer> unlessMalformed(
-      Invocation command, Function<Answer, CompletableFuture<Answer>> way) {
-    Answer none = withoutData(command);
+  private CompletableFuture<CommandResult> unlessMalformed(
+      Invocation command, Function<CommandResult, CompletableFuture<CommandResult>> way) {
+    CommandResult none = withoutData(command);
     CommandError error = Resp.errorOf(none.reply());
     // Any other error is about the missing keys.
     return error != null && error.code().equals("ERR")
@@ -98,31 +98,31 @@ public final class Crossings {
   }
 
   /** Runs a command without data for the client's own connection, and does not count it. */
-  Answer onConnection(Invocation command) {
+  CommandResult onConnection(Invocation command) {
     host.shard().beginTurn();
     var setting =
         new StepRunner.Setting(command.client(), host.shard().nowMs(), false, false, false);
-    return Answer.of(
+    return CommandResult.of(
         scratch.use(() -> scratch.runOn(live, command.spec(), command.args(), setting)).reply());
   }
 
   /** What the command answers, or waits for, if none of its keys exists. */
-  Answer withoutData(Invocation command) {
+  CommandResult withoutData(Invocation command) {
     host.shard().beginTurn();
     StepRunner.Setting setting = Gathering.settingOf(command, host.shard().nowMs());
-    Scratch.Output output = scratch.use(() -> scratch.run(command.spec(), command.args(), setting));
+    ScratchDatabases.Output output = scratch.use(() -> scratch.run(command.spec(), command.args(), setting));
     KeyWait wait = output.waitsFor();
     if (wait == null) {
-      return Answer.of(output.reply());
+      return CommandResult.of(output.reply());
     }
-    List<Bell.Line> lines = new ArrayList<>();
+    List<Wakeup.Condition> conditions = new ArrayList<>();
     for (int i = 0; i < wait.keyCount(); i++) {
       DatabaseKey key =
           new DatabaseKey(command.database(), command.args().bytes(wait.firstKey() + i));
-      lines.add(
-          Bell.Line.newBuilder().setKey(Messages.of(key)).setType(wait.type().name()).build());
+      conditions.add(
+          Wakeup.Condition.newBuilder().setKey(Protos.of(key)).setType(wait.type().name()).build());
     }
-    long timeoutMs = Messages.waitOf(wait, setting.nowMs()).getTimeoutMs();
-    return Answer.of(new Answer.Blocked(command.args(), timeoutMs, -1, lines));
+    long timeoutMs = Protos.waitOf(wait, setting.nowMs()).getTimeoutMs();
+    return CommandResult.of(new CommandResult.Blocked(command.args(), timeoutMs, -1, conditions));
   }
 }

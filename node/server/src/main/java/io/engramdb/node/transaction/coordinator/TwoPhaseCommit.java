@@ -2,10 +2,10 @@ package io.engramdb.node.transaction.coordinator;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.Host;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LocalDraft;
 import io.engramdb.node.transaction.common.MessageOrder;
-import io.engramdb.node.transaction.common.Messages;
+import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The coordinator's side of two-phase commit. Its own shard needs no prepare: the record of the
  * decision also holds that shard's effects.
  */
-public final class Decisions {
+public final class TwoPhaseCommit {
   private static final long CALL_TIMEOUT_MS = 3_000;
   private static final long REPEAT_MS = 20;
   private static final long MAX_REPEAT_MS = 200;
@@ -42,7 +42,7 @@ public final class Decisions {
   /** The removal of decisions is a commit of its own, so many share one. */
   private static final long FORGET_AFTER_MS = 500;
 
-  private final Host host;
+  private final TransactionHost host;
   private final Calls calls;
   private final LocalDraft local;
   private final TransactionLog log;
@@ -61,11 +61,11 @@ public final class Decisions {
   /** The decisions that no participant may learn until their messages have arrived. */
   private final Set<AttemptId> publishing = new HashSet<>();
 
-  /** The participants that have yet to confirm each decision that is being delivered. */
-  private final Map<AttemptId, Set<String>> unconfirmed = new HashMap<>();
+  /** The participants that have yet to acknowledge each decision that is being delivered. */
+  private final Map<AttemptId, Set<String>> unacknowledged = new HashMap<>();
 
-  public Decisions(
-      Host host, Calls calls, LocalDraft local, TransactionLog log, MessageOrder messageOrder) {
+  public TwoPhaseCommit(
+      TransactionHost host, Calls calls, LocalDraft local, TransactionLog log, MessageOrder messageOrder) {
     this.messageOrder = messageOrder;
     this.host = host;
     this.calls = calls;
@@ -83,52 +83,52 @@ public final class Decisions {
     Invariant.check(
         attempt.state() == AttemptState.ABORTED, "an abort of an attempt that may commit");
     running.remove(attempt.id);
-    for (Channel channel : attempt.channels()) {
-      host.inBackground(call(channel, channel.request(Kind.ABORT)));
+    for (Branch branch : attempt.branches()) {
+      host.inBackground(call(branch, branch.request(Kind.ABORT)));
     }
   }
 
-  private CompletableFuture<Reply> call(Channel channel, Request.Builder request) {
-    return calls.call(channel.shard, request.build(), CALL_TIMEOUT_MS);
+  private CompletableFuture<Reply> call(Branch branch, Request.Builder request) {
+    return calls.call(branch.shard, request.build(), CALL_TIMEOUT_MS);
   }
 
   /**
    * Ends an attempt whose commands have all run.
    *
-   * @param delegates whether a single other shard may commit alone. That saves two commits, but its
+   * @param allowsOnePhase whether a single other shard may commit in one phase. That saves two commits, but its
    *     failure leaves the outcome unknown
    * @param decided runs when the attempt no longer needs locks on this shard
    */
-  void commit(Attempt attempt, boolean delegates, Runnable decided) {
+  void commit(Attempt attempt, boolean allowsOnePhase, Runnable decided) {
     attempt.enter(AttemptState.VOTING);
-    List<Channel> all = List.copyOf(attempt.channels());
-    Invariant.check(all.stream().allMatch(Channel::isIdle), "a vote before all steps have run");
-    List<Channel> others = all.stream().filter(channel -> !isOwn(channel)).toList();
-    if (all.stream().noneMatch(Channel::wrote) && attempt.messages.isEmpty()) {
-      afterAll(attempt, all, Kind.CONFIRM, _ -> end(attempt, AttemptState.CONFIRMED));
-    } else if (delegates && all.size() == 1 && others.size() == 1) {
-      attempt.enter(AttemptState.DELEGATED);
-      Channel only = others.getFirst();
+    List<Branch> all = List.copyOf(attempt.branches());
+    Invariant.check(all.stream().allMatch(Branch::isIdle), "a vote before all steps have run");
+    List<Branch> others = all.stream().filter(branch -> !isOwn(branch)).toList();
+    if (all.stream().noneMatch(Branch::wrote) && attempt.messages.isEmpty()) {
+      collectVotes(attempt, all, Kind.CONFIRM, _ -> end(attempt, AttemptState.CONFIRMED));
+    } else if (allowsOnePhase && all.size() == 1 && others.size() == 1) {
+      attempt.enter(AttemptState.ONE_PHASE);
+      Branch only = others.getFirst();
       host.after(
-          call(only, only.request(Kind.COMMIT_ALONE)),
-          reply -> endAlone(attempt, reply),
+          call(only, only.request(Kind.COMMIT_ONE_PHASE)),
+          reply -> endOnePhase(attempt, reply),
           _ -> end(attempt, AttemptState.IN_DOUBT));
     } else {
       local.seal(attempt.id);
-      afterAll(attempt, others, Kind.PREPARE, votes -> decide(attempt, others, votes, decided));
+      collectVotes(attempt, others, Kind.PREPARE, votes -> decide(attempt, others, votes, decided));
     }
   }
 
-  private boolean isOwn(Channel channel) {
-    return channel.shard.equals(host.shards().ownId());
+  private boolean isOwn(Branch branch) {
+    return branch.shard.equals(host.shards().ownId());
   }
 
   /** Continues if all these participants agree. */
-  private void afterAll(
-      Attempt attempt, List<Channel> channels, Kind kind, Consumer<List<Reply>> next) {
-    boolean shared = channels.size() > 1;
+  private void collectVotes(
+      Attempt attempt, List<Branch> branches, Kind kind, Consumer<List<Reply>> next) {
+    boolean shared = branches.size() > 1;
     List<CompletableFuture<Reply>> replies =
-        channels.stream()
+        branches.stream()
             .map(
                 each ->
                     call(
@@ -153,14 +153,14 @@ public final class Decisions {
   private static void countVote(Attempt attempt, Reply vote) {
     if (vote.getStatus() != Status.OK) {
       attempt.fail(
-          vote.getStatus() == Status.REFUSED ? Messages.errorOf(vote) : Interruption.RETRY);
+          vote.getStatus() == Status.REFUSED ? Protos.errorOf(vote) : Interruption.RETRY);
     }
   }
 
-  private void endAlone(Attempt attempt, Reply reply) {
+  private void endOnePhase(Attempt attempt, Reply reply) {
     switch (reply.getStatus()) {
       case OK -> end(attempt, AttemptState.COMMITTED);
-      case LOST -> attempt.abort(Interruption.RETRY);
+      case ABORTED -> attempt.abort(Interruption.RETRY);
       default -> end(attempt, AttemptState.IN_DOUBT);
     }
   }
@@ -177,7 +177,7 @@ public final class Decisions {
         && !host.shard().keyspaces().ownedSlots().isEmpty();
   }
 
-  private void decide(Attempt attempt, List<Channel> others, List<Reply> votes, Runnable decided) {
+  private void decide(Attempt attempt, List<Branch> others, List<Reply> votes, Runnable decided) {
     Writes own = ownWrites(attempt);
     Change.Builder change = others.isEmpty() ? null : decisionOf(attempt.id, others, votes);
     if (change == null && own != null && own.getEffectsCount() == 0) {
@@ -198,7 +198,7 @@ public final class Decisions {
       publishing.add(attempt.id);
       attempt.messages.decided(host);
     }
-    List<String> participants = others.stream().map(channel -> channel.shard).toList();
+    List<String> participants = others.stream().map(branch -> branch.shard).toList();
     host.after(
         log.committed()
             .thenCompose(index -> attempt.messages.committed(messageOrder, participants, index))
@@ -210,15 +210,15 @@ public final class Decisions {
 
   /** Releases this shard's draft. Null if that is lost. */
   private @Nullable Writes ownWrites(Attempt attempt) {
-    for (Channel channel : attempt.channels()) {
-      if (isOwn(channel)) {
-        return local.takeWrites(attempt.id, channel.ticket());
+    for (Branch branch : attempt.branches()) {
+      if (isOwn(branch)) {
+        return local.takeWrites(attempt.id, branch.draftId());
       }
     }
     return Writes.getDefaultInstance();
   }
 
-  private Change.Builder decisionOf(AttemptId id, List<Channel> others, List<Reply> votes) {
+  private Change.Builder decisionOf(AttemptId id, List<Branch> others, List<Reply> votes) {
     Change.Builder change = Change.newBuilder();
     Decision.Builder decision = Decision.newBuilder().setId(id).setTimeMs(host.shard().nowMs());
     for (int i = 0; i < others.size(); i++) {
@@ -236,21 +236,21 @@ public final class Decisions {
       running.remove(id);
       return CompletableFuture.completedFuture(index != TransactionLog.UNKNOWN);
     }
-    Request request = Messages.request(Kind.COMMIT, id).setIndex(index).build();
+    Request request = Protos.request(Kind.COMMIT, id).setIndex(index).build();
     long untilMs = host.clockMs() + host.timeoutMs().getAsLong();
-    List<CompletableFuture<Boolean>> confirmations = new ArrayList<>();
+    List<CompletableFuture<Boolean>> acknowledgements = new ArrayList<>();
     Set<String> open = new TreeSet<>(participants);
-    unconfirmed.put(id, open);
+    unacknowledged.put(id, open);
     for (String shard : participants) {
       CompletableFuture<Boolean> done = new CompletableFuture<>();
-      confirmations.add(done.whenComplete((_, _) -> open.remove(shard)));
-      insist(shard, request, untilMs, REPEAT_MS, done);
+      acknowledgements.add(done.whenComplete((_, _) -> open.remove(shard)));
+      sendUntilAcknowledged(shard, request, untilMs, REPEAT_MS, done);
     }
-    return Attempt.all(confirmations).thenApply(all -> finish(id, !all.contains(false)));
+    return Attempt.all(acknowledgements).thenApply(all -> finish(id, !all.contains(false)));
   }
 
   /** A former primary goes on for a while, so that a planned failover disconnects no client. */
-  private void insist(
+  private void sendUntilAcknowledged(
       String shard, Request request, long untilMs, long pauseMs, CompletableFuture<Boolean> done) {
     host.after(
         calls.call(shard, request, CALL_TIMEOUT_MS),
@@ -267,7 +267,7 @@ public final class Decisions {
           } else {
             long nextPauseMs = Math.min(2 * pauseMs, MAX_REPEAT_MS);
             host.scheduler()
-                .schedule(() -> insist(shard, request, untilMs, nextPauseMs, done), pauseMs);
+                .schedule(() -> sendUntilAcknowledged(shard, request, untilMs, nextPauseMs, done), pauseMs);
           }
         },
         _ -> done.complete(false));
@@ -284,14 +284,14 @@ public final class Decisions {
     return host.isLeading() && (!records.decisions().containsKey(id) || finished.contains(id));
   }
 
-  /** The participants that have not confirmed a decision, as far as this node knows. */
+  /** The participants that have not acknowledged a decision, as far as this node knows. */
   public Collection<String> awaitedBy(Decision decision) {
-    Set<String> open = unconfirmed.get(decision.getId());
+    Set<String> open = unacknowledged.get(decision.getId());
     return open == null ? decision.getParticipantsList() : open;
   }
 
   private boolean finish(AttemptId id, boolean delivered) {
-    unconfirmed.remove(id);
+    unacknowledged.remove(id);
     if (!delivered) {
       running.remove(id);
       return false;
@@ -320,24 +320,24 @@ public final class Decisions {
     finished.clear();
   }
 
-  /** Answers a participant: OK if the attempt has committed, and LOST if it never will. */
+  /** Answers a participant: OK if the attempt has committed, and ABORTED if it never will. */
   public CompletableFuture<Reply> outcomeOf(AttemptId id) {
     if (records.decisions().containsKey(id)) {
       return publishing.contains(id)
-          ? CompletableFuture.completedFuture(Messages.reply(Status.UNKNOWN))
-          : log.confirmed().thenApply(Messages::confirmation);
+          ? CompletableFuture.completedFuture(Protos.reply(Status.UNKNOWN))
+          : log.confirmed().thenApply(Protos::confirmation);
     }
     boolean unknown =
         !host.isLeading() || running.contains(id) || id.getEpoch() > host.shard().epoch();
     return CompletableFuture.completedFuture(
-        Messages.reply(unknown ? Status.UNKNOWN : Status.LOST));
+        Protos.reply(unknown ? Status.UNKNOWN : Status.ABORTED));
   }
 
   /** Answers a participant that has commit proofs. A deposed primary might lack a decision. */
   public CompletableFuture<Reply> list() {
     List<AttemptId> open = List.copyOf(records.decisions().keySet());
     return log.confirmed()
-        .thenApply(at -> Messages.confirmation(at).toBuilder().addAllDecisions(open).build());
+        .thenApply(at -> Protos.confirmation(at).toBuilder().addAllDecisions(open).build());
   }
 
   boolean isIdle() {
