@@ -213,7 +213,7 @@ record Additions(SeriesParameters limits) {
           throw SeriesErrors.NO_KEY;
         }
         series = Series.of(entry.value());
-        boolean beginsHistory = History.isDue(context, series, time);
+        boolean beginsHistory = HistorySwitch.isDue(context, series, time);
         if (beginsHistory) {
           log();
         }
@@ -307,7 +307,7 @@ record Additions(SeriesParameters limits) {
     if (entry != null) {
       Series series = Series.of(entry.value());
       Compaction.prepare(context, series, time);
-      History.beginIfDue(context, entry, series, time);
+      HistorySwitch.beginIfDue(context, entry, series, time);
     }
   }
 

@@ -68,7 +68,7 @@ final class Compaction {
       Rule rule = source.rules.get(i);
       Entry target = rule.isClosedBy(time) ? Links.destination(context.db(), source, rule) : null;
       if (target != null) {
-        History.beginIfDue(context, target, Series.of(target.value()), rule.start);
+        HistorySwitch.beginIfDue(context, target, Series.of(target.value()), rule.start);
       }
     }
   }
@@ -117,7 +117,7 @@ final class Compaction {
   }
 
   private void close(Series source, Rule rule, long floor) {
-    Destination destination = destinationOf(source, rule);
+    RuleDestination destination = destinationOf(source, rule);
     if (destination == null) {
       // Replay does the same, so this needs no effect.
       source.rules = source.rules.stream().filter(other -> !other.equals(rule)).toList();
@@ -148,7 +148,7 @@ final class Compaction {
     long count = series.delete(from, to);
     for (Rule rule : series.rules) {
       changed(series, rule, first, last, floor);
-      Destination destination = context.replaying() ? null : destinationOf(series, rule);
+      RuleDestination destination = context.replaying() ? null : destinationOf(series, rule);
       if (destination != null) {
         Buckets buckets = rule.buckets;
         destination.erase(buckets.endOf(buckets.startOf(first)), buckets.startOf(last) - 1);
@@ -225,7 +225,7 @@ final class Compaction {
   }
 
   private void recompute(Rule rule, Outdated outdated) {
-    Destination destination = destinationOf(outdated.source, rule);
+    RuleDestination destination = destinationOf(outdated.source, rule);
     if (destination == null) {
       return;
     }
@@ -243,9 +243,9 @@ final class Compaction {
         });
   }
 
-  private @Nullable Destination destinationOf(Series source, Rule rule) {
+  private @Nullable RuleDestination destinationOf(Series source, Rule rule) {
     Entry entry = Links.destination(database, source, rule);
-    return entry == null ? null : new Destination(context, entry, beforeEffect);
+    return entry == null ? null : new RuleDestination(context, entry, beforeEffect);
   }
 
   /** After many edits of other keys, the keyspace has weighed the source, which still changes. */

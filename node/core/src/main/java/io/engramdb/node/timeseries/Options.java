@@ -65,7 +65,7 @@ final class Options {
       at += options.parseLeading(args, at);
     }
     if (at < args.count()) {
-      options.parseLabels(args, at + 1, Origin.isLog(context));
+      options.parseLabels(args, at + 1, RequestKind.isEffect(context));
     }
     return options;
   }
@@ -80,7 +80,7 @@ final class Options {
 
   /** Returns the number of words that it has used. */
   private int parseLeading(Args args, int at) {
-    Option option = Option.at(args, at, form);
+    SeriesOption option = SeriesOption.at(args, at, form);
     if (option == null && form == Form.ALTER) {
       note(SeriesErrors.unknownOption(args, at));
     }
@@ -92,7 +92,7 @@ final class Options {
     labelsFrom = first;
     int at = first;
     while (at < args.count()) {
-      Option option = Option.at(args, at, form);
+      SeriesOption option = SeriesOption.at(args, at, form);
       if (option != null && (isLogged ? trailsInLog(option, args, at) : trails(option, args, at))) {
         take(option, args, at);
         trailing = trailing == null ? new BitSet() : trailing;
@@ -112,7 +112,7 @@ final class Options {
   }
 
   /** Whether a client means the option, where a label's name could stand. */
-  private boolean trails(Option option, Args args, int at) {
+  private boolean trails(SeriesOption option, Args args, int at) {
     if (option.words % 2 == 1 && at + option.words == args.count()) {
       // These words make no pairs.
       return true;
@@ -122,18 +122,18 @@ final class Options {
   }
 
   /** A log of release 0.4 has labels with the names of all other options, and so may later ones. */
-  private static boolean trailsInLog(Option option, Args args, int at) {
+  private static boolean trailsInLog(SeriesOption option, Args args, int at) {
     return at + option.words == args.count()
-        && (option == Option.IGNORE
+        && (option == SeriesOption.IGNORE
             || (args.equals(at, ON_DUPLICATE) && option.check(args, at) == null));
   }
 
   private boolean isValidOption(Args args, int at) {
-    Option option = Option.at(args, at, form);
+    SeriesOption option = SeriesOption.at(args, at, form);
     return option != null && option.check(args, at) == null;
   }
 
-  private boolean isGiven(Option option) {
+  private boolean isGiven(SeriesOption option) {
     return switch (option) {
       case RETENTION -> retention != UNSET;
       case CHUNK_SIZE -> chunkBytes != UNSET;
@@ -146,7 +146,7 @@ final class Options {
   }
 
   /** Returns whether the option's arguments are valid. */
-  private boolean take(Option option, Args args, int at) {
+  private boolean take(SeriesOption option, Args args, int at) {
     CommandError error = option.check(args, at);
     if (error != null) {
       if (option.isOfSample()) {
@@ -163,8 +163,8 @@ final class Options {
         ignoreTime = args.longAt(at + 1);
         ignoreValue = Words.number(args, at + 2);
       }
-      case ENCODING -> compressed = args.is(at + 1, Option.COMPRESSED.name());
-      case COMPRESSED, UNCOMPRESSED -> compressed = option == Option.COMPRESSED;
+      case ENCODING -> compressed = args.is(at + 1, SeriesOption.COMPRESSED.name());
+      case COMPRESSED, UNCOMPRESSED -> compressed = option == SeriesOption.COMPRESSED;
       case ON_DUPLICATE -> onDuplicate = DuplicatePolicy.at(args, at + 1);
       case TIMESTAMP -> timestampWord = at + 1;
     }

@@ -55,7 +55,7 @@ final class Series extends ModuleValue implements LinkedValue {
 
   /**
    * Whether the newest samples raise no floor, and rules {@linkplain Fold fold} the samples before
-   * it. Otherwise the floor is that of release 0.4. See {@link History}.
+   * it. Otherwise the floor is that of release 0.4. See {@link HistorySwitch}.
    */
   boolean keepsHistory() {
     return samples.keepsHistory;

@@ -26,7 +26,7 @@ final class SeriesFormat {
   private static final ModuleType TYPE_WITHOUT_NAN = type(WITH_IGNORE);
   private static final ModuleType TYPE_WITH_HISTORY =
       new ModuleType(
-          NAME, ModuleType.EXTENDED_ENCODING, History.REQUIRED_VERSION, SeriesFormat::load);
+          NAME, ModuleType.EXTENDED_ENCODING, HistorySwitch.REQUIRED_VERSION, SeriesFormat::load);
 
   private static final int UNCOMPRESSED = 1;
   private static final int COMPRESSED = 2;

@@ -22,7 +22,7 @@ import java.util.List;
  * <p>{@code TS._LOAD key CHUNKS item ...} appends compressed chunks, which take a tenth of the
  * bytes of TS.MADD. {@code TS._LOAD key LINKS item ...} sets the source or the rules with their
  * open buckets, whether or not the other keys have arrived. For {@code TS._LOAD key HISTORY}, see
- * {@link History}.
+ * {@link HistorySwitch}.
  */
 public final class SeriesParts {
   /** Their chunks stay below {@link ValueDivider#PART_BYTES}. */
@@ -65,7 +65,7 @@ public final class SeriesParts {
       sink.send(Words.command("TS._LOAD", key, links));
     }
     if (header.keepsHistory()) {
-      sink.send(Words.command("TS._LOAD", key, List.of(History.WORD, Fold.encode(header, 0))));
+      sink.send(Words.command("TS._LOAD", key, List.of(HistorySwitch.WORD, Fold.encode(header, 0))));
     }
     sink.send(Words.command("TS.ALTER", key, header.labels.appendTo(settings.alterableWords())));
   }
@@ -99,7 +99,7 @@ public final class SeriesParts {
     WordItems.Input in = new WordItems.Input(args, 3, context.memory()::grow);
     try {
       if (isHistory) {
-        History.load(context, entry, series, args);
+        HistorySwitch.load(context, entry, series, args);
       } else if (args.is(2, "CHUNKS")) {
         loadChunks(context.db(), entry, series, in);
       } else if (args.is(2, "LINKS")) {

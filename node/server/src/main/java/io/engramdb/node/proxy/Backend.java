@@ -53,7 +53,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   long replacedMs;
 
   /** Null unless every unanswered write that has run has a receipt. */
-  @Nullable Promise promise;
+  @Nullable ReceiptPromise promise;
 
   /** The last report of an untrusted link. */
   @Nullable LoginReport login;
@@ -62,7 +62,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
   long firstRefusalMs;
 
   /** Set while this link carries the question about a lost one. */
-  @Nullable Recovery recovery;
+  @Nullable LinkRecovery recovery;
 
   /** Whether the client has the settings of a request whose reply has not arrived. */
   boolean settingsPrecedeReply;
@@ -125,7 +125,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
     return receiving == null
         && !repliedEarly
         && !halfClosed
-        && (!holdsUnrepeatable() || Recovery.isPossible(this));
+        && (!holdsUnrepeatable() || LinkRecovery.isPossible(this));
   }
 
   boolean holdsUnrepeatable() {
@@ -362,7 +362,7 @@ final class Backend implements Link.Listener, FrameReader.Handler {
       case NOT_PRIMARY -> end(End.NOT_PRIMARY);
       case OUT_OF_MEMORY -> end(End.OUT_OF_MEMORY);
       case KILLED -> end(End.KILLED);
-      case PROMISE -> promise = Promise.decode(payload);
+      case PROMISE -> promise = ReceiptPromise.decode(payload);
       case PROMISE_ENDS -> {
         promise = null;
         promiseEnds = true;
@@ -373,8 +373,8 @@ final class Backend implements Link.Listener, FrameReader.Handler {
         }
       }
       case RECEIPT -> requireNonNull(recovery).add(Receipt.decode(payload));
-      case RECEIPTS_COMPLETE -> requireNonNull(recovery).end(Recovery.State.ANSWERED);
-      case RECEIPTS_UNKNOWN -> requireNonNull(recovery).end(Recovery.State.UNKNOWN);
+      case RECEIPTS_COMPLETE -> requireNonNull(recovery).end(LinkRecovery.State.ANSWERED);
+      case RECEIPTS_UNKNOWN -> requireNonNull(recovery).end(LinkRecovery.State.UNKNOWN);
       case LOGIN -> {
         login = LoginReport.decode(payload);
         owner.loginReported(this);

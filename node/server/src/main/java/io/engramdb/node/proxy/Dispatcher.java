@@ -47,7 +47,7 @@ final class Dispatcher {
   private final Set<String> timedOut = new HashSet<>(0);
 
   /** The lost links whose receipts are awaited. The client sends no request meanwhile. */
-  private final List<Recovery> recoveries = new ArrayList<>(0);
+  private final List<LinkRecovery> recoveries = new ArrayList<>(0);
 
   private Routes routes;
   private int inFlight;
@@ -302,7 +302,7 @@ final class Dispatcher {
     boolean unknownOutcome = backend.end == Backend.End.LOST && backend.holdsUnrepeatable();
     boolean abandoned = backend.halfClosed && !backend.pending.isEmpty();
     if (killed
-        || (unknownOutcome && !Recovery.isPossible(backend))
+        || (unknownOutcome && !LinkRecovery.isPossible(backend))
         || backend.repliedEarly
         || abandoned
         || mirror.replicates
@@ -317,7 +317,7 @@ final class Dispatcher {
       }
     }
     if (unknownOutcome) {
-      recoveries.add(new Recovery(backend, endpoint.nowMs() + endpoint.timeoutMs()));
+      recoveries.add(new LinkRecovery(backend, endpoint.nowMs() + endpoint.timeoutMs()));
     }
     List<Request> requests = takeBack(backend);
     backends.remove(backend);
@@ -341,7 +341,7 @@ final class Dispatcher {
   }
 
   /** Answers the requests of a lost link that have run, and takes the others back. */
-  private void settle(Recovery recovery) {
+  private void settle(LinkRecovery recovery) {
     RecoveredReplies replies = new RecoveredReplies(recovery.requests, recovery.receipts);
     if (!replies.areKnown()) {
       client.abort();

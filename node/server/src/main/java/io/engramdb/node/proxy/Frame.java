@@ -32,11 +32,11 @@ enum Frame {
   COMMITTED('D'),
   /** The server has disconnected the client on purpose. */
   KILLED('K'),
-  /** A {@link Promise} for all requests that are unanswered or follow. */
+  /** A {@link ReceiptPromise} for all requests that are unanswered or follow. */
   PROMISE('W'),
   /** Receipts stop after {@link Control#PROMISE_ENDED}. */
   PROMISE_ENDS('X'),
-  /** A new {@link Promise#mark}. */
+  /** A new {@link ReceiptPromise#mark}. */
   MARK('I'),
   /** A {@link Receipt} of the lost link that {@link Control#RECEIPTS} has named. */
   RECEIPT('T'),

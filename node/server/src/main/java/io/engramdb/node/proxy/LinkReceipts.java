@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Makes and keeps the {@link Promise} of one link, on the primary. */
+/** Makes and keeps the {@link ReceiptPromise} of one link, on the primary. */
 @NullMarked
 final class LinkReceipts implements ReceiptWriter {
   /** A link without requests gets a mark only with every so many heartbeats. */
@@ -41,7 +41,7 @@ final class LinkReceipts implements ReceiptWriter {
   private State state = State.OFF;
 
   /** Null while OFF. */
-  private @Nullable Promise promise;
+  private @Nullable ReceiptPromise promise;
 
   private long tag;
   private int numberAtMark;
@@ -80,7 +80,7 @@ final class LinkReceipts implements ReceiptWriter {
     if (state != State.OFF || !wanted || session.hasPendingCommand() || client.settling) {
       return null;
     }
-    Promise made = log.newPromise();
+    ReceiptPromise made = log.newPromise();
     if (made == null) {
       return null;
     }

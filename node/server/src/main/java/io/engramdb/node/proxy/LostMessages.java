@@ -16,19 +16,19 @@ final class LostMessages {
   private LostMessages() {}
 
   /** Whether the messages of an answered recovery must wait for the subscribers' head start. */
-  static boolean mustWait(Recovery recovery, long nowMs) {
+  static boolean mustWait(LinkRecovery recovery, long nowMs) {
     return nowMs < recovery.asked().headStartEndMs && !of(recovery).isEmpty();
   }
 
   /** Publishes them on the link that has brought the receipts, ahead of any later request. */
-  static void publish(Recovery recovery) {
+  static void publish(LinkRecovery recovery) {
     Backend asked = recovery.asked();
     if (asked.isReady()) {
       of(recovery).forEach(asked::sendIgnoringReply);
     }
   }
 
-  private static List<Args> of(Recovery recovery) {
+  private static List<Args> of(LinkRecovery recovery) {
     List<Args> messages = new ArrayList<>();
     if (hasSamePrimary(recovery)) {
       return messages;
@@ -50,7 +50,7 @@ final class LostMessages {
   }
 
   /** A primary that is still in the lost link's epoch has published them itself. */
-  private static boolean hasSamePrimary(Recovery recovery) {
+  private static boolean hasSamePrimary(LinkRecovery recovery) {
     Backend asked = recovery.asked();
     long epoch = asked.promise != null ? asked.promise.epoch : asked.route.epoch();
     return epoch == recovery.route().epoch();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * n  the reply
  * </pre>
  *
- * @param number counts the link's replies since its {@link Promise}, and wraps around
+ * @param number counts the link's replies since its {@link ReceiptPromise}, and wraps around
  * @param attempt the number of the attempt across shards that decided it; 0 for none
  * @param settings the {@link ClientSettings} after the request; empty if it changed none
  */

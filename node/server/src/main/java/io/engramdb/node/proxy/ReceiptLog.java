@@ -87,14 +87,14 @@ public final class ReceiptLog {
     return genesis == null ? null : genesis.incarnation().toString();
   }
 
-  @Nullable Promise newPromise() {
+  @Nullable ReceiptPromise newPromise() {
     String incarnation = incarnation();
     if (incarnation == null) {
       return null;
     }
     // An elected node takes links before its epoch begins.
     long epoch = shard.state().leads() ? shard.epoch() : parts.term().getAsLong();
-    return new Promise(UUID.randomUUID().toString(), epoch, incarnation, committedIndex());
+    return new ReceiptPromise(UUID.randomUUID().toString(), epoch, incarnation, committedIndex());
   }
 
   /** Moves the pin. A replica needs it too, because it answers after a failover. */

@@ -46,7 +46,7 @@ final class ReceiptLookup {
   private final ShardScheduler scheduler;
 
   /** At most one for each session, until its receipts are sent. */
-  private final Map<Session, Promise> questions = new LinkedHashMap<>();
+  private final Map<Session, ReceiptPromise> questions = new LinkedHashMap<>();
 
   private final Map<Session, Decided> applying = new LinkedHashMap<>();
 
@@ -62,7 +62,7 @@ final class ReceiptLookup {
     this.scheduler = scheduler;
   }
 
-  void ask(Session session, Promise promise) {
+  void ask(Session session, ReceiptPromise promise) {
     if (applying.containsKey(session) || questions.putIfAbsent(session, promise) != null) {
       throw new IllegalStateException("a link asks for receipts twice");
     }
@@ -130,7 +130,7 @@ final class ReceiptLookup {
         this::failed);
   }
 
-  private boolean isOlderThan(Promise promise) {
+  private boolean isOlderThan(ReceiptPromise promise) {
     return shard.epoch() < promise.epoch;
   }
 

@@ -28,11 +28,11 @@ final class ReceiptScan implements ReceiptScanner.Listener {
 
   /** The part of the pass for one link. */
   static final class Search {
-    final Promise promise;
+    final ReceiptPromise promise;
     final ArrayList<Receipt> receipts = new ArrayList<>();
     Result result = Result.COMPLETE;
 
-    Search(Promise promise) {
+    Search(ReceiptPromise promise) {
       this.promise = promise;
     }
   }

@@ -241,7 +241,7 @@ final class RelayedSession implements Relay {
       case EXPECT -> expectedFingerprint = args.longAt(Control.FIRST);
       case DEADLINE -> deadlineMs = args.longAt(Control.FIRST);
       case SPANS -> WatchList.apply(args, client.transaction, shard.memory().budget());
-      case RECEIPTS -> host.lookup.ask(session, Promise.decode(args.copy(Control.FIRST)));
+      case RECEIPTS -> host.lookup.ask(session, ReceiptPromise.decode(args.copy(Control.FIRST)));
       case PROMISE_ENDED -> receipts.endAcknowledged();
       case WRITTEN -> {
         client.lastWriteSequence = shard.position().sequence();

@@ -39,7 +39,7 @@ class StoredReceiptsTest {
   }
 
   private static Search search(String secret, long mark) {
-    return new Search(new Promise(secret, 1, "", mark));
+    return new Search(new ReceiptPromise(secret, 1, "", mark));
   }
 
   private List<String> scan(long limitBytes, Search... searches) throws IOException {

@@ -37,7 +37,7 @@ final class Definitions {
   }
 
   /** Protects what the target has now. */
-  void keepExisting(Sides sides) throws IOException {
+  void keepExisting(SourceAndTarget sides) throws IOException {
     try (Primaries target = sides.targetPrimaries()) {
       ownLibraries = libraries(target, false).keySet();
       ownIndexes = schemas(sides, target, false).keySet();
@@ -45,14 +45,14 @@ final class Definitions {
   }
 
   /** Removes what earlier attempts have created. */
-  void clear(Sides sides) throws IOException {
+  void clear(SourceAndTarget sides) throws IOException {
     try (Primaries target = sides.targetPrimaries()) {
       setLibraries(target, Map.of());
       setIndexes(sides, target, Map.of());
     }
   }
 
-  void copy(Sides sides) throws IOException {
+  void copy(SourceAndTarget sides) throws IOException {
     copyFunctions(sides);
     try (Primaries source = sides.sourcePrimaries();
         Primaries target = sides.targetPrimaries()) {
@@ -60,7 +60,7 @@ final class Definitions {
     }
   }
 
-  void copyFunctions(Sides sides) throws IOException {
+  void copyFunctions(SourceAndTarget sides) throws IOException {
     try (Primaries source = sides.sourcePrimaries();
         Primaries target = sides.targetPrimaries()) {
       setLibraries(target, libraries(source, true));
@@ -76,7 +76,7 @@ final class Definitions {
   }
 
   /** Lists what the source has, and the target lacks or has otherwise. */
-  List<Verification.Finding> compare(Sides sides) throws IOException {
+  List<Verification.Finding> compare(SourceAndTarget sides) throws IOException {
     List<Verification.Finding> findings = new ArrayList<>();
     try (Primaries source = sides.sourcePrimaries();
         Primaries target = sides.targetPrimaries()) {
@@ -159,7 +159,7 @@ final class Definitions {
   }
 
   /** The indexes of the database that becomes database 0, by name. */
-  private static Map<String, IndexSchema> schemas(Sides sides, Primaries side, boolean required)
+  private static Map<String, IndexSchema> schemas(SourceAndTarget sides, Primaries side, boolean required)
       throws IOException {
     Map<String, IndexSchema> schemas = new TreeMap<>();
     Integer only = sides.options().database();
@@ -174,7 +174,7 @@ final class Definitions {
     return schemas;
   }
 
-  private void setIndexes(Sides sides, Primaries target, Map<String, IndexSchema> wanted)
+  private void setIndexes(SourceAndTarget sides, Primaries target, Map<String, IndexSchema> wanted)
       throws IOException {
     Map<String, IndexSchema> present = schemas(sides, target, false);
     Connection connection = target.at(0, 0);

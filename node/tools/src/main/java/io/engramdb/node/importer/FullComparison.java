@@ -28,7 +28,7 @@ final class FullComparison {
     void poll(long comparedKeys) throws IOException;
   }
 
-  private final Sides sides;
+  private final SourceAndTarget sides;
   private final RateLimit limit;
   private final AtomicLong keys = new AtomicLong();
   private final Map<Key, Difference> kept = new LinkedHashMap<>();
@@ -36,7 +36,7 @@ final class FullComparison {
   private long dropped;
   private volatile boolean cancelled;
 
-  FullComparison(Sides sides, RateLimit limit) {
+  FullComparison(SourceAndTarget sides, RateLimit limit) {
     this.sides = sides;
     this.limit = limit;
   }

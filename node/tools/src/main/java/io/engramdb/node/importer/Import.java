@@ -65,7 +65,7 @@ public final class Import {
       try (Servers target = Servers.target(options, name)) {
         TargetWatch watch = new TargetWatch(target, prefix, name);
         job = new ImportJob(options, progress, stop, writers, watch, name);
-        job.claimTarget(Sides.discover(options, source, target));
+        job.claimTarget(SourceAndTarget.discover(options, source, target));
         return attempts(job, target);
       }
     } catch (IOException e) {
@@ -83,7 +83,7 @@ public final class Import {
     while (true) {
       IOException failure;
       try {
-        Sides sides = Sides.discover(options, source, target);
+        SourceAndTarget sides = SourceAndTarget.discover(options, source, target);
         job.beginAttempt(sides);
         if (job.hasWritten()) {
           requireRepairable(job, sides, afterFlush);
@@ -134,7 +134,7 @@ public final class Import {
   /**
    * Keeps an attempt from emptying the wrong target, or the last copy of a source that lost all.
    */
-  private static void requireRepairable(ImportJob job, Sides sides, boolean afterFlush)
+  private static void requireRepairable(ImportJob job, SourceAndTarget sides, boolean afterFlush)
       throws IOException {
     if (!job.ownsTarget()) {
       throw new ImportException("a target that has other keys or writers can't be repaired");
@@ -161,7 +161,7 @@ public final class Import {
     }
   }
 
-  private ImportResult attempt(ImportJob job, Sides sides) throws IOException {
+  private ImportResult attempt(ImportJob job, SourceAndTarget sides) throws IOException {
     if (method != Method.SCAN) {
       try {
         return new PsyncImport(job, sides).run(method == Method.AUTO);

@@ -82,7 +82,7 @@ final class ImportJob {
   }
 
   /** Examines the target before the first attempt. */
-  void claimTarget(Sides sides) throws IOException {
+  void claimTarget(SourceAndTarget sides) throws IOException {
     watch.requireNoOtherImport(sides.targetTopology());
     boolean empty = true;
     for (ServerAddress primary : sides.targetTopology().primaries()) {
@@ -101,13 +101,13 @@ final class ImportJob {
     }
   }
 
-  void beginAttempt(Sides sides) throws IOException {
+  void beginAttempt(SourceAndTarget sides) throws IOException {
     targetTopology = sides.targetTopology();
     checkTarget();
   }
 
   /** Connects to the target until the end of the attempt. */
-  ImportTarget openTarget(Sides sides) throws IOException {
+  ImportTarget openTarget(SourceAndTarget sides) throws IOException {
     targets.add(ImportTarget.open(sides.targetTopology(), clientName));
     return targets.getLast();
   }
@@ -170,7 +170,7 @@ final class ImportJob {
 
   /** Returns the failure for a write that the source has not announced. */
   IOException missedWrite(Key key) {
-    String message = "the source has changed " + key + " without an event: " + KeyEvents.ADVICE;
+    String message = "the source has changed " + key + " without an event: " + ChangedKeys.ADVICE;
     return ++missedWrites > MAX_MISSED_WRITES
         ? new ImportException(message)
         : new CopyInterruptedException(message, true);

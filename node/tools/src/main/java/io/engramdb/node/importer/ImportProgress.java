@@ -14,7 +14,7 @@ public final class ImportProgress {
 
   private final Consumer<String> lines;
   private final long beginNs = System.nanoTime();
-  private final Interval scanLineTime = new Interval(Duration.ofSeconds(1));
+  private final PeriodicTimer scanLineTime = new PeriodicTimer(Duration.ofSeconds(1));
   private volatile long totalBytes = -1;
   private volatile long totalKeys;
   private long toldOffset = -1;

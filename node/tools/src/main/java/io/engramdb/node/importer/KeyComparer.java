@@ -41,7 +41,7 @@ final class KeyComparer implements AutoCloseable {
   private final ValueReader sourceValues;
   private final ValueReader targetValues;
 
-  KeyComparer(Sides sides) {
+  KeyComparer(SourceAndTarget sides) {
     source = sides.sourcePrimaries();
     target = sides.targetPrimaries();
     sourceValues = new ValueReader(source, sides.options().skipModules());

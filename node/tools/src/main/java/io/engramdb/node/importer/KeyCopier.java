@@ -20,7 +20,7 @@ final class KeyCopier implements AutoCloseable {
 
   private final ImportJob job;
   private final ImportTarget target;
-  private final Sides sides;
+  private final SourceAndTarget sides;
   private final Primaries source;
   private final ValueReader reader;
   private final KeyWriter whole;
@@ -34,7 +34,7 @@ final class KeyCopier implements AutoCloseable {
   private long copied;
   private long skipped;
 
-  KeyCopier(ImportJob job, Sides sides, ImportTarget target) {
+  KeyCopier(ImportJob job, SourceAndTarget sides, ImportTarget target) {
     this.job = job;
     this.sides = sides;
     this.target = target;

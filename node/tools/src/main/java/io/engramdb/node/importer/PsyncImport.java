@@ -38,17 +38,17 @@ final class PsyncImport {
   }
 
   private final ImportJob job;
-  private final Sides sides;
+  private final SourceAndTarget sides;
   private final Until until;
   private final int shardCount;
   private final List<LiveImport> shards = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final AtomicLong writes = new AtomicLong();
-  private final Interval checkTime = new Interval(Duration.ofSeconds(1));
+  private final PeriodicTimer checkTime = new PeriodicTimer(Duration.ofSeconds(1));
   private volatile boolean functionsChanged;
 
-  PsyncImport(ImportJob job, Sides sides) {
+  PsyncImport(ImportJob job, SourceAndTarget sides) {
     this.job = job;
     this.sides = sides;
     until = job.options().until();
@@ -183,7 +183,7 @@ final class PsyncImport {
     await(() -> until == Until.CAUGHT_UP || shards.stream().allMatch(LiveImport::isNear));
     boolean byUser = until == Until.CUT_OVER && !job.writers().stop(withCurrentPrimaries(), false);
     long seen = writes.get();
-    Interval quiet = new Interval(job.options().quiet());
+    PeriodicTimer quiet = new PeriodicTimer(job.options().quiet());
     while (byUser && !quiet.isDue()) {
       poll();
       if (writes.get() != seen || !job.writers().isConfirmed()) {
@@ -200,7 +200,7 @@ final class PsyncImport {
   }
 
   /** The shards follow a failover by themselves. */
-  private Sides withCurrentPrimaries() {
+  private SourceAndTarget withCurrentPrimaries() {
     List<ServerAddress> primaries = shards.stream().map(LiveImport::source).toList();
     return sides.withSource(sides.sourceTopology().withPrimaries(primaries));
   }

@@ -27,27 +27,27 @@ final class ScanImport implements AutoCloseable {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final ImportJob job;
-  private final Sides sides;
+  private final SourceAndTarget sides;
   private final Until until;
   private final ImportTarget target;
-  private final KeyEvents events;
+  private final ChangedKeys events;
   private final KeyCopier copier;
   private final KeyComparer comparer;
   private final KeyAudit audit;
-  private final Interval auditTime = new Interval(SECOND);
-  private final Interval checkTime = new Interval(SECOND);
-  private final Interval deferredTime = new Interval(Duration.ofSeconds(30));
+  private final PeriodicTimer auditTime = new PeriodicTimer(SECOND);
+  private final PeriodicTimer checkTime = new PeriodicTimer(SECOND);
+  private final PeriodicTimer deferredTime = new PeriodicTimer(Duration.ofSeconds(30));
   private RateLimit limit;
   private long keys;
   private long skipped;
 
-  ScanImport(ImportJob job, Sides sides) throws IOException {
+  ScanImport(ImportJob job, SourceAndTarget sides) throws IOException {
     this.job = job;
     this.sides = sides;
     until = job.options().until();
     limit = new RateLimit(job.options().maxKeysPerSecond());
     target = job.openTarget(sides);
-    events = new KeyEvents(sides.databases());
+    events = new ChangedKeys(sides.databases());
     copier = new KeyCopier(job, sides, target);
     comparer = new KeyComparer(sides);
     audit = new KeyAudit(job, comparer, copier);
@@ -101,7 +101,7 @@ final class ScanImport implements AutoCloseable {
     }
     for (ServerAddress primary : sides.sourceTopology().primaries()) {
       if (until != Until.CAUGHT_UP) {
-        KeyEvents.requireEnabled(sides.source(), primary);
+        ChangedKeys.requireEnabled(sides.source(), primary);
       }
       events.subscribe(sides.source(), primary);
     }
@@ -302,7 +302,7 @@ final class ScanImport implements AutoCloseable {
     checkTarget();
     job.progress().say("copying " + differences.size() + " differing keys again");
     if (differences.stream().anyMatch(difference -> !difference.changesSilently())) {
-      job.warn("keys have changed without an event; for a shorter stop, " + KeyEvents.ADVICE);
+      job.warn("keys have changed without an event; for a shorter stop, " + ChangedKeys.ADVICE);
     }
     List<Key> differing = differences.stream().map(Difference::key).toList();
     copier.copy(differing, limit);

@@ -43,7 +43,7 @@ final class SourceWriters {
    *
    * @param renewing whether the pause is extended for as long as the import runs
    */
-  boolean stop(Sides sides, boolean renewing) throws IOException {
+  boolean stop(SourceAndTarget sides, boolean renewing) throws IOException {
     renews = renewing;
     stopping = true;
     stoppedNs = System.nanoTime();

@@ -41,7 +41,7 @@ final class TargetWatch {
 
   /** Two imports would apply each write twice. Waits for the connections of a killed one to end. */
   void requireNoOtherImport(Topology topology) throws IOException {
-    Interval patience = new Interval(OLD_CONNECTIONS);
+    PeriodicTimer patience = new PeriodicTimer(OLD_CONNECTIONS);
     for (ServerAddress primary : topology.primaries()) {
       while (true) {
         List<Map<String, String>> imports =

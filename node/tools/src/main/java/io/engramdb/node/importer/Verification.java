@@ -30,7 +30,7 @@ public record Verification(String state, long keys, long differences, List<Findi
       throws ImportFailedException {
     try (Servers source = Servers.source(options);
         Servers target = Servers.target(options, "engram-verify")) {
-      Sides sides = Sides.discover(options, source, target);
+      SourceAndTarget sides = SourceAndTarget.discover(options, source, target);
       try (KeyComparer comparer = new KeyComparer(sides)) {
         return compare(sides, comparer, progress);
       }
@@ -39,7 +39,7 @@ public record Verification(String state, long keys, long differences, List<Findi
     }
   }
 
-  private static Verification compare(Sides sides, KeyComparer comparer, ImportProgress progress)
+  private static Verification compare(SourceAndTarget sides, KeyComparer comparer, ImportProgress progress)
       throws IOException {
     ImportOptions options = sides.options();
     List<Finding> findings =

@@ -28,7 +28,7 @@ final class CutLeader {
   /** Call it regularly during the window. */
   void tick(SnapshotWindow.Span span) {
     long windowMs = span.beginMs();
-    long clockMs = Replies.clockMs(scheduler);
+    long clockMs = CutReplies.clockMs(scheduler);
     if (window == null || window.beginMs != windowMs) {
       int rank = Math.min(MAX_RANK, peers.shards().indexOf(peers.ownShard()));
       window = new CutWindow(windowMs, clockMs + rank * STAGGER_MS);

@@ -64,7 +64,7 @@ public final class CutMember {
 
   /** Gives up the snapshot of a round that has ended. */
   void tick() {
-    if (current != null && Replies.clockMs(scheduler) - current.calledMs > SILENCE_MS) {
+    if (current != null && CutReplies.clockMs(scheduler) - current.calledMs > SILENCE_MS) {
       current = null;
       storeThread.execute(store::release);
     }
@@ -81,16 +81,16 @@ public final class CutMember {
     Step step = request.getStep();
     if (task == null) {
       Status status = step == Step.SURVEY ? Status.UNAVAILABLE : Status.FAILED;
-      reply.accept(Replies.of(status, "its member is loading, or has left the round"));
+      reply.accept(CutReplies.of(status, "its member is loading, or has left the round"));
       return;
     }
-    task.calledMs = Replies.clockMs(scheduler);
+    task.calledMs = CutReplies.clockMs(scheduler);
     UUID history = task.incarnation;
     switch (step) {
       case SURVEY -> reply.accept(once(task, step, () -> store.find(history, request)));
       case READY, BEGIN -> {
         durable.deferSnapshots(CutPrimary.LEASE_MS);
-        Replies.await(
+        CutReplies.await(
             scheduler,
             () -> hasCaughtUp(request),
             task.calledMs + CATCH_UP_MS,
@@ -98,7 +98,7 @@ public final class CutMember {
                 ? () -> reply.accept(readiness(request))
                 : () -> begin(task, request, reply));
       }
-      case WRITE -> reply.accept(task.results.getOrDefault(step, Replies.PENDING));
+      case WRITE -> reply.accept(task.results.getOrDefault(step, CutReplies.PENDING));
       case STORE -> reply.accept(once(task, step, () -> store.upload(history, request)));
       case PRUNE ->
           reply.accept(
@@ -109,7 +109,7 @@ public final class CutMember {
                     store.prune(history, request);
                     return null;
                   }));
-      default -> reply.accept(Replies.of(Status.FAILED, "unknown step " + step));
+      default -> reply.accept(CutReplies.of(Status.FAILED, "unknown step " + step));
     }
   }
 
@@ -133,35 +133,35 @@ public final class CutMember {
 
   private CutReply readiness(CutRequest request) {
     if (durable.snapshotStatus().running()) {
-      return Replies.of(Status.PENDING, "another snapshot is running");
+      return CutReplies.of(Status.PENDING, "another snapshot is running");
     }
-    return hasCaughtUp(request) ? Replies.DONE : Replies.of(Status.UNAVAILABLE, "its member lags");
+    return hasCaughtUp(request) ? CutReplies.DONE : CutReplies.of(Status.UNAVAILABLE, "its member lags");
   }
 
   private void begin(Task task, CutRequest request, Consumer<CutReply> reply) {
     long saves = durable.snapshotStatus().saves();
     String refusal = hasCaughtUp(request) ? durable.startSnapshot() : "its member lags";
     if (refusal != null) {
-      reply.accept(Replies.of(Status.FAILED, refusal));
+      reply.accept(CutReplies.of(Status.FAILED, refusal));
       return;
     }
-    Replies.await(
+    CutReplies.await(
         scheduler,
         () -> !durable.snapshotStatus().running() || durable.snapshotStatus().saves() > saves,
         Long.MAX_VALUE,
         () -> snapshotEnded(task));
     // A primary begins only when it has sent all its effects to the log.
-    Replies.await(
+    CutReplies.await(
         scheduler,
         () -> !durable.snapshotStatus().running() || durable.snapshotStatus().startedMs() != 0,
         task.calledMs + 2 * CATCH_UP_MS,
-        () -> reply.accept(Replies.DONE));
+        () -> reply.accept(CutReplies.DONE));
   }
 
   private void snapshotEnded(Task task) {
     SnapshotStatus status = durable.snapshotStatus();
     if (status.lastFailed()) {
-      task.results.put(Step.WRITE, Replies.of(Status.FAILED, "its member could not take one"));
+      task.results.put(Step.WRITE, CutReplies.of(Status.FAILED, "its member could not take one"));
     } else if (task.equals(current)) {
       once(task, Step.WRITE, () -> store.hold(task.incarnation, status.savedIndex()));
     }
@@ -169,7 +169,7 @@ public final class CutMember {
 
   /** Starts a step's work unless that has started, and returns its result so far. */
   private CutReply once(Task task, Step step, Work work) {
-    CutReply known = task.results.putIfAbsent(step, Replies.PENDING);
+    CutReply known = task.results.putIfAbsent(step, CutReplies.PENDING);
     if (known != null) {
       return known;
     }
@@ -178,17 +178,17 @@ public final class CutMember {
           CutReply result = resultOf(step, work);
           scheduler.execute(() -> task.results.put(step, result));
         });
-    return Replies.PENDING;
+    return CutReplies.PENDING;
   }
 
   private static CutReply resultOf(Step step, Work work) {
     try {
       Part part = work.run();
-      return part == null ? Replies.DONE : Replies.DONE.toBuilder().setPart(part).build();
+      return part == null ? CutReplies.DONE : CutReplies.DONE.toBuilder().setPart(part).build();
     } catch (IOException | RuntimeException | Error e) {
       Invariant.passOn(e);
       LOG.warn("Step {} of the daily snapshot failed", step, e);
-      return Replies.of(Status.FAILED, Failures.reason(e));
+      return CutReplies.of(Status.FAILED, Failures.reason(e));
     }
   }
 }

@@ -76,7 +76,7 @@ public final class CutPrimary {
   boolean mayLead(long windowMs) {
     return shard.state() == ShardState.LEADING
         && windowMs != completeWindowMs
-        && Replies.clockMs(scheduler) >= Math.max(leasedUntilMs, quietUntilMs);
+        && CutReplies.clockMs(scheduler) >= Math.max(leasedUntilMs, quietUntilMs);
   }
 
   public CompletableFuture<CutReply> handle(CutRequest request) {
@@ -87,14 +87,14 @@ public final class CutPrimary {
 
   private void answer(CutRequest request, Consumer<CutReply> reply) {
     if (shard.state() != ShardState.LEADING) {
-      reply.accept(Replies.of(Status.UNAVAILABLE, "its primary is changing"));
+      reply.accept(CutReplies.of(Status.UNAVAILABLE, "its primary is changing"));
     } else if (!join(request.getRound())) {
-      reply.accept(Replies.of(Status.BUSY, ""));
+      reply.accept(CutReplies.of(Status.BUSY, ""));
     } else if (request.getStep() == Step.PAUSE) {
       pause(reply);
     } else if (request.getStep() == Step.END) {
       end(request);
-      reply.accept(Replies.DONE);
+      reply.accept(CutReplies.DONE);
     } else if (request.getMember().isEmpty()) {
       List<String> members = new ArrayList<>(peers.members());
       members.sort(Comparator.comparingInt(request.getFailedMembersList()::indexOf));
@@ -104,14 +104,14 @@ public final class CutPrimary {
         resume();
       }
       CutRequest indexed = request.toBuilder().setIndex(durable.appliedIndex()).build();
-      Replies.after(
+      CutReplies.after(
           scheduler, peers.callMember(request.getMember(), indexed, MEMBER_TIMEOUT_MS), reply);
     }
   }
 
   /** Of two rounds the older one goes on, on every shard. */
   private boolean join(RoundId wanted) {
-    long clockMs = Replies.clockMs(scheduler);
+    long clockMs = CutReplies.clockMs(scheduler);
     if (clockMs < leasedUntilMs && OLDEST_FIRST.compare(wanted, round) > 0) {
       return false;
     }
@@ -122,7 +122,7 @@ public final class CutPrimary {
 
   private void choose(Iterator<String> members, CutRequest request, Consumer<CutReply> reply) {
     String member = members.next();
-    Replies.after(
+    CutReplies.after(
         scheduler,
         peers.callMember(member, request, CHOICE_TIMEOUT_MS),
         answer -> {
@@ -138,12 +138,12 @@ public final class CutPrimary {
   private void pause(Consumer<CutReply> reply) {
     long pauseMs = Math.min(MAX_PAUSE_MS, requestTimeoutMs.getAsLong() / 3);
     setPause(pauseMs);
-    Replies.await(
+    CutReplies.await(
         scheduler,
         () -> !TransactionRecords.of(shard.keyspaces()).hasPrepares(),
-        Replies.clockMs(scheduler) + pauseMs / 2,
+        CutReplies.clockMs(scheduler) + pauseMs / 2,
         () ->
-            Replies.after(scheduler, shard.reads().confirm().thenApply(_ -> Replies.DONE), reply));
+            CutReplies.after(scheduler, shard.reads().confirm().thenApply(_ -> CutReplies.DONE), reply));
   }
 
   private void resume() {
@@ -166,7 +166,7 @@ public final class CutPrimary {
     if (request.getRetryMs() == 0) {
       completeWindowMs = request.getWindowMs();
     } else if (!round.getLeader().equals(peers.ownShard())) {
-      quietUntilMs = Replies.clockMs(scheduler) + request.getRetryMs() + LEASE_MS;
+      quietUntilMs = CutReplies.clockMs(scheduler) + request.getRetryMs() + LEASE_MS;
     }
     if (request.getRetryMs() == 0 || !request.getFailure().isEmpty()) {
       failure = request.getFailure();

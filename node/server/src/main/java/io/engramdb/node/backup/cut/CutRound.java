@@ -44,7 +44,7 @@ final class CutRound {
   /** What the leader knows of one shard. */
   private static final class Progress {
     String member = "";
-    CutReply reply = Replies.PENDING;
+    CutReply reply = CutReplies.PENDING;
     long answeredMs;
   }
 
@@ -100,10 +100,10 @@ final class CutRound {
 
   private void enter(Step next) {
     moveTo(next);
-    stepBeganMs = Replies.clockMs(scheduler);
+    stepBeganMs = CutReplies.clockMs(scheduler);
     hasPaused |= next == Step.PAUSE;
     for (Progress each : present.values()) {
-      each.reply = Replies.PENDING;
+      each.reply = CutReplies.PENDING;
       each.answeredMs = stepBeganMs;
     }
     callAll();
@@ -115,7 +115,7 @@ final class CutRound {
     present.forEach(
         (shard, progress) -> {
           CutRequest request = request(shard).setMember(progress.member).build();
-          Replies.after(
+          CutReplies.after(
               scheduler,
               peers.callPrimary(shard, request, CALL_TIMEOUT_MS),
               reply -> received(shard, progress, reply));
@@ -138,7 +138,7 @@ final class CutRound {
       progress.reply = reply;
     }
     if (progress.reply.getStatus() != Status.UNAVAILABLE) {
-      progress.answeredMs = Replies.clockMs(scheduler);
+      progress.answeredMs = CutReplies.clockMs(scheduler);
     }
     if (progress.member.isEmpty()) {
       progress.member = reply.getMember();
@@ -155,7 +155,7 @@ final class CutRound {
   }
 
   private boolean hasFailed(Progress progress) {
-    long clockMs = Replies.clockMs(scheduler);
+    long clockMs = CutReplies.clockMs(scheduler);
     boolean isOverdue = clockMs - stepBeganMs >= limitMs();
     return switch (progress.reply.getStatus()) {
       case DONE, BUSY -> false;
@@ -178,7 +178,7 @@ final class CutRound {
     if (count(Status.BUSY) > 0) {
       end(Outcome.YIELDED);
     } else if (count(Status.DONE) < present.size()) {
-      long waitedMs = Replies.clockMs(scheduler) - stepBeganMs;
+      long waitedMs = CutReplies.clockMs(scheduler) - stepBeganMs;
       scheduler.schedule(this::callAll, Math.clamp(waitedMs / 4, MIN_POLL_MS, MAX_POLL_MS));
     } else {
       advance();
@@ -264,7 +264,7 @@ final class CutRound {
     moveTo(Step.END);
     String reason =
         failure.isEmpty() ? "a transaction or slot move came between the snapshots" : failure;
-    long retryMs = window.roundEnded(outcome, hasPaused, reason, Replies.clockMs(scheduler));
+    long retryMs = window.roundEnded(outcome, hasPaused, reason, CutReplies.clockMs(scheduler));
     String reported = outcome == Outcome.FAILED && window.isFailing() ? reason : "";
     for (String shard : shards) {
       CutRequest request = request(shard).setRetryMs(retryMs).setFailure(reported).build();

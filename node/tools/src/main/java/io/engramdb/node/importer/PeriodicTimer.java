@@ -3,11 +3,11 @@ package io.engramdb.node.importer;
 import java.time.Duration;
 
 /** Paces periodic work within a loop. One thread. */
-final class Interval {
+final class PeriodicTimer {
   private final long periodNs;
   private long sinceNs = System.nanoTime();
 
-  Interval(Duration period) {
+  PeriodicTimer(Duration period) {
     periodNs = period.toNanos();
   }
 

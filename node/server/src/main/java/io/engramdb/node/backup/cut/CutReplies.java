@@ -10,13 +10,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Creates and awaits the replies of a round. */
-final class Replies {
+final class CutReplies {
   static final CutReply DONE = of(Status.DONE, "");
   static final CutReply PENDING = of(Status.PENDING, "");
 
   private static final long POLL_MS = 5;
 
-  private Replies() {}
+  private CutReplies() {}
 
   static CutReply of(Status status, String reason) {
     return CutReply.newBuilder().setStatus(status).setReason(reason).build();

@@ -14,14 +14,14 @@ import java.util.List;
  * feature version, so the primary logs the switch as {@code TS._LOAD key HISTORY}. A divided series
  * also sends the folds of its rules, as a further argument.
  */
-final class History {
+final class HistorySwitch {
   static final FeatureVersion REQUIRED_VERSION = FeatureVersion.EXTENDED_TRANSACTIONS;
   static final byte[] WORD = Words.ascii("HISTORY");
 
   private static final String SUBJECT = "the history of a series";
   private static final int FOLDS_WORD = 3;
 
-  private History() {}
+  private HistorySwitch() {}
 
   /** Whether the series must switch before it takes a sample, because that will hide another. */
   static boolean isDue(ExecutionContext context, Series series, long time) {
@@ -30,7 +30,7 @@ final class History {
         && retention > 0
         && time > series.samples.lastTime
         && !series.samples.isEmpty()
-        && !Origin.isLog(context)
+        && !RequestKind.isEffect(context)
         && context.keyspaces().features().current().supportsSeriesHistory()
         // The first check needs no decoded block.
         && time - retention > series.samples.firstTime()

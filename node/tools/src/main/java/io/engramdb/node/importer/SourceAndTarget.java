@@ -4,19 +4,19 @@ import io.engramdb.node.replication.DatabaseMap;
 import java.io.IOException;
 
 /** The source and the target, with the primaries that they had when an attempt began. */
-record Sides(
+record SourceAndTarget(
     ImportOptions options,
     Servers source,
     Topology sourceTopology,
     Servers target,
     Topology targetTopology) {
 
-  static Sides discover(ImportOptions options, Servers source, Servers target) throws IOException {
-    return new Sides(options, source, source.discover(), target, target.discover());
+  static SourceAndTarget discover(ImportOptions options, Servers source, Servers target) throws IOException {
+    return new SourceAndTarget(options, source, source.discover(), target, target.discover());
   }
 
-  Sides withSource(Topology topology) {
-    return new Sides(options, source, topology, target, targetTopology);
+  SourceAndTarget withSource(Topology topology) {
+    return new SourceAndTarget(options, source, topology, target, targetTopology);
   }
 
   DatabaseMap databases() {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * copy, and the endpoint sends its own as the question after the link is lost.
  */
 @NullMarked
-final class Promise {
+final class ReceiptPromise {
   /** The only epoch in which the link's requests can run. */
   final long epoch;
 
@@ -32,7 +32,7 @@ final class Promise {
   /** Known only to the primary, which takes it from the session. */
   private String user = "";
 
-  Promise(String secret, long epoch, String incarnation, long mark) {
+  ReceiptPromise(String secret, long epoch, String incarnation, long mark) {
     this.secret = secret;
     this.epoch = epoch;
     this.incarnation = incarnation;
@@ -66,9 +66,9 @@ final class Promise {
             Words.of(number)));
   }
 
-  static Promise decode(byte[] payload) {
+  static ReceiptPromise decode(byte[] payload) {
     Args words = Words.unpack(payload);
-    Promise promise = new Promise(words.text(0), words.longAt(1), words.text(2), words.longAt(3));
+    ReceiptPromise promise = new ReceiptPromise(words.text(0), words.longAt(1), words.text(2), words.longAt(3));
     promise.number = (int) words.longAt(4);
     return promise;
   }

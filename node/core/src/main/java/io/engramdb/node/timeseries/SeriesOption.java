@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The options of the commands that create or alter a series, other than LABELS. */
-enum Option {
+enum SeriesOption {
   RETENTION(1),
   CHUNK_SIZE(1),
   DUPLICATE_POLICY(1),
@@ -17,19 +17,19 @@ enum Option {
   ON_DUPLICATE(1),
   TIMESTAMP(1);
 
-  private static final List<Option> ALL = List.of(values());
+  private static final List<SeriesOption> ALL = List.of(values());
 
   /** The name and its arguments. */
   final int words;
 
-  Option(int arguments) {
+  SeriesOption(int arguments) {
     words = 1 + arguments;
   }
 
   /** The option of that command which a word names. */
-  static @Nullable Option at(Args args, int word, Options.Form form) {
+  static @Nullable SeriesOption at(Args args, int word, Options.Form form) {
     for (int i = 0; i < ALL.size(); i++) {
-      Option option = ALL.get(i);
+      SeriesOption option = ALL.get(i);
       if (args.is(word, option.name())) {
         return option.belongsTo(form) ? option : null;
       }

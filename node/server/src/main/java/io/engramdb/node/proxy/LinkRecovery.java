@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * are now. The requests count as in flight meanwhile.
  */
 @NullMarked
-final class Recovery {
+final class LinkRecovery {
   /** A request that ends every link, such as one above a primary's input limit, must not loop. */
   private static final int MAX_LOSSES = 8;
 
@@ -32,14 +32,14 @@ final class Recovery {
   /** By the index in {@link #requests}. */
   final Map<Integer, Receipt> receipts = new HashMap<>();
 
-  private final Promise promise;
+  private final ReceiptPromise promise;
   private long deadlineMs;
   private State state = State.ASKING;
   private @Nullable Backend asked;
   private long heapBytes;
 
   /** Takes over the requests of a link for which recovery {@link #isPossible}. */
-  Recovery(Backend lost, long deadlineMs) {
+  LinkRecovery(Backend lost, long deadlineMs) {
     this.lost = lost;
     this.deadlineMs = deadlineMs;
     promise = requireNonNull(lost.promise);
@@ -53,7 +53,7 @@ final class Recovery {
     return lost.promise != null
         && !lost.settingsPrecedeReply
         && oldest(lost).losses < MAX_LOSSES
-        && lost.pending.stream().allMatch(Recovery::isCovered);
+        && lost.pending.stream().allMatch(LinkRecovery::isCovered);
   }
 
   private static Request oldest(Backend lost) {

@@ -13,7 +13,7 @@ import java.util.OptionalDouble;
  *
  * @param beforeEffect logs the samples that have caused the write
  */
-record Destination(ExecutionContext context, Entry entry, Runnable beforeEffect) {
+record RuleDestination(ExecutionContext context, Entry entry, Runnable beforeEffect) {
 
   void write(long start, double value) {
     Series series = Series.of(entry.value());

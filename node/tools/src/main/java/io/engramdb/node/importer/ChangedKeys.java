@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the keys that the source's keyspace events name. One thread takes them; each primary has
  * a thread that reads its subscription.
  */
-final class KeyEvents implements AutoCloseable {
+final class ChangedKeys implements AutoCloseable {
   static final String ADVICE = "set notify-keyspace-events to AE on the source";
 
   private static final long MAX_CHANGED_BYTES = 64 << 20;
@@ -42,7 +42,7 @@ final class KeyEvents implements AutoCloseable {
   private final AtomicLong writes = new AtomicLong();
   private volatile @Nullable IOException failure;
 
-  KeyEvents(DatabaseMap databases) {
+  ChangedKeys(DatabaseMap databases) {
     this.databases = databases;
   }
 
