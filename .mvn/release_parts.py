@@ -65,6 +65,7 @@ PARTS = {
     "pressure": pressure(23, "Seconds=1200", "HeapMb=2048"),
     "pressure-limit": pressure(10, "Seconds=300", "LimitMb=4096"),
     "soak": soak(60, "--flash", "--encryption"),
+    "soak-full-memory": soak(15, "--full-memory"),
     "soak-regions": soak(20, "--regions"),
 }
 FORMER_NAMES = {f"scenarios-{letters}": "scenarios" for letters in ("a-e", "f-q", "r", "s-z")}
@@ -84,6 +85,7 @@ DEPENDENTS: dict[str, list[str]] = {
     # Tests execute the commands on these pages.
     "README.md": ["install"],
     "docs/tutorial.md": ["install"],
+    "docs/transactions.md": ["install"],
     "docs/install.md": ["default", "install"],
     "docs/operations.md": ["install"],
     # Tests compare these with the product.

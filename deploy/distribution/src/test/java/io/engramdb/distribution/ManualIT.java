@@ -114,6 +114,15 @@ class ManualIT {
         "\\bshard-3\\b");
   }
 
+  @Test
+  void transactions() throws IOException {
+    assertPrints(
+        run(commandsOf("docs/transactions.md").replace("/tmp/bank", "bank")),
+        "^90\n10\n90\n10\n1\n0\n\\[0, 100\\]$",
+        "^OK\n75\n25$",
+        "^OK\n75\n25$");
+  }
+
   private static String commandsOf(String page) throws IOException {
     return BLOCK
         .matcher(Files.readString(Settings.root().resolve(page)))

@@ -27,12 +27,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Search, change capture and regions of release 0.3 keep working through an upgrade. */
+/** Search, change capture and regions of releases 0.3 and 0.4 keep working through an upgrade. */
 @NullMarked
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -42,10 +43,20 @@ class FeatureUpgradeScenario {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path temp;
 
-  @Test
-  void anIndexAndACursorFollowEveryWriteOfARollingUpgrade() throws IOException {
+  enum Release {
+    V0_3,
+    V0_4;
+
+    Path launcher() throws IOException {
+      return this == V0_3 ? Builds.withFeatures(releases) : Builds.withTransactions(releases);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anIndexAndACursorFollowEveryWriteOfARollingUpgrade(Release release) throws IOException {
     try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
-      cluster.useLauncher(Builds.withFeatures(releases));
+      cluster.useLauncher(release.launcher());
       cluster.up("--shards 2 --replicas 1 --heap 192m");
       cluster.useLauncher(Settings.launcher());
       assertEquals("ok", cluster.json("status").path("state").asText());
@@ -120,10 +131,11 @@ class FeatureUpgradeScenario {
     }
   }
 
-  @Test
-  void regionsAgreeWhileOnlyOneIsUpgraded() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void regionsAgreeWhileOnlyOneIsUpgraded(Release release) throws IOException {
     try (ManagedRegions regions = new ManagedRegions(temp.resolve("regions"))) {
-      regions.all().useLauncher(Builds.withFeatures(releases));
+      regions.all().useLauncher(release.launcher());
       regions.all().run(regions.up("--regions 2 --single-node"));
       regions.all().useLauncher(Settings.launcher());
       writeInBoth(regions, 1);
@@ -134,11 +146,12 @@ class FeatureUpgradeScenario {
     }
   }
 
-  @Test
-  void aStoppedEncryptedClusterOpensWithItsIndexAndCursor() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void aStoppedEncryptedClusterOpensWithItsIndexAndCursor(Release release) throws IOException {
     DataKeyFile key = DataKeyFile.create(temp.resolve("key"));
     try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
-      cluster.useLauncher(Builds.withFeatures(releases));
+      cluster.useLauncher(release.launcher());
       cluster.up("--single-node --heap 256m --data-key-file " + key.path());
       try (SlotClient client = client(cluster.port(), 1)) {
         ask(
@@ -192,10 +205,11 @@ class FeatureUpgradeScenario {
     }
   }
 
-  @Test
-  void stoppedRegionsDeliverWhatTheyHadNotSent() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void stoppedRegionsDeliverWhatTheyHadNotSent(Release release) throws IOException {
     try (ManagedRegions regions = new ManagedRegions(temp.resolve("regions"))) {
-      Path earlier = Builds.withFeatures(releases);
+      Path earlier = release.launcher();
       regions.all().useLauncher(earlier);
       regions.all().run(regions.up("--regions 2 --single-node"));
       writeInBoth(regions, 1);
@@ -214,8 +228,9 @@ class FeatureUpgradeScenario {
     }
   }
 
-  @Test
-  void theEarlierReleaseStartsFromExportedSnapshots() throws IOException {
+  @ParameterizedTest
+  @EnumSource
+  void theEarlierReleaseStartsFromExportedSnapshots(Release release) throws IOException {
     List<String> files = new ArrayList<>();
     String store = "file:" + temp.resolve("store");
     try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
@@ -237,7 +252,7 @@ class FeatureUpgradeScenario {
       }
     }
     try (ManagedCluster restored = new ManagedCluster(temp.resolve("restored"))) {
-      restored.useLauncher(Builds.withFeatures(releases));
+      restored.useLauncher(release.launcher());
       restored.up("--single-node --heap 192m --from-rdb " + String.join(",", files));
       try (SlotClient client = client(restored.port(), 1)) {
         assertEquals("12", ask(client, "GET a").text() + ask(client, "GET b").text());

@@ -29,15 +29,24 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class Bank implements SideLoad {
-  private static final String ON_SECOND_SHARD = "{second}";
+  static final String ON_FIRST_SHARD = "{first}";
+  static final String ON_SECOND_SHARD = "{second}";
 
   /** The accounts are in the slot that moves, and in one slot of each shard. */
-  private static final List<String> TAGS = List.of(Load.TAG, "{first}", ON_SECOND_SHARD);
+  private static final List<String> TAGS = List.of(Load.TAG, ON_FIRST_SHARD, ON_SECOND_SHARD);
 
   private static final int ACCOUNTS = 2 * TAGS.size();
   private static final int ROUNDS_PER_RESTORE = 5;
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(3);
   private static final Duration PACE = Duration.ofMillis(100);
+
+  /** Declares only its first key, so its shard learns of the others after it has written. */
+  private static final String TRANSFER =
+      """
+      redis.call('DECRBY', KEYS[1], ARGV[1])
+      redis.call('INCRBY', ARGV[2], ARGV[1])
+      return redis.call('RPUSH', ARGV[3], ARGV[4])
+      """;
 
   /** The test's clock says nothing about the log's time in these rounds. */
   private static final Set<Fault> CLOCK_FAULTS =
@@ -143,12 +152,18 @@ final class Bank implements SideLoad {
     long amount = sent.incrementAndGet();
     String receipt = from + ":" + to + ":" + amount;
     long sentMs = System.currentTimeMillis();
+    String ledger = ledger(random.nextInt(TAGS.size()));
     List<String> commands =
         List.of(
             "DECRBY " + account(from) + " " + amount,
             "INCRBY " + account(to) + " " + amount,
-            "RPUSH " + ledger(random.nextInt(TAGS.size())) + " " + receipt);
-    if (execute(client, commands).isEmpty()) {
+            "RPUSH " + ledger + " " + receipt);
+    String[] script = {
+      "EVAL", TRANSFER, "1", account(from), "" + amount, account(to), ledger, receipt
+    };
+    if (random.nextBoolean()
+        ? isRefusal(client.call(script))
+        : execute(client, commands).isEmpty()) {
       refused.add(receipt);
       return false;
     }
@@ -169,10 +184,15 @@ final class Bank implements SideLoad {
       }
       reply = client.call("EXEC");
     }
+    return isRefusal(reply) ? Optional.empty() : Optional.of(reply.items());
+  }
+
+  /** Fails on an error that no fault explains. */
+  private static boolean isRefusal(Reply reply) {
     if (reply.isError() && !reply.text().matches("(CLUSTERDOWN|TRYAGAIN|LOADING|EXECABORT).*")) {
       throw new AssertionError("a client of the bank got " + reply);
     }
-    return reply.isError() ? Optional.empty() : Optional.of(reply.items());
+    return reply.isError();
   }
 
   private static long[] balancesIn(List<Reply> replies) {

@@ -5,6 +5,7 @@ enum Fault {
   KILL,
   MISSED_COMPACTION,
   PAUSE,
+  PAUSED_MACHINE,
   ISOLATED_PRIMARY,
   FULL_PARTITION,
   ONE_WAY_PARTITION,
@@ -30,6 +31,10 @@ enum Fault {
   REGION_POWER_LOSS,
   FAILOVER_IN_REGION_OUTAGE,
   SLOT_MOVE_IN_REGION_OUTAGE;
+
+  boolean movesSlot() {
+    return name().contains("SLOT_MOVE");
+  }
 
   boolean needsRegions() {
     return compareTo(REGION_CUT) >= 0;

@@ -6,6 +6,7 @@ import io.engramdb.it.harness.RespClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -51,6 +52,7 @@ final class FaultInjector {
       case KILL -> survive(victim::kill);
       case MISSED_COMPACTION -> missCompaction();
       case PAUSE -> pausePrimary();
+      case PAUSED_MACHINE -> pauseAll();
       case ISOLATED_PRIMARY -> survive(() -> isolate(primary));
       case FULL_PARTITION -> {
         shard.forEach(this::isolate);
@@ -175,6 +177,15 @@ final class FaultInjector {
     survive(victim::kill);
     load.burst(COMPACTION_MB);
     Await.until("the ballast is written", Testbed.RECOVERY_LIMIT, () -> !load.isBursting());
+  }
+
+  /** All nodes stand still while their clocks go on, and wake up in any order. */
+  private void pauseAll() {
+    List<Host> members = new ArrayList<>(testbed.members());
+    members.forEach(host -> host.process().pause());
+    hold(1000, 15_000);
+    Collections.shuffle(members, random);
+    members.forEach(host -> host.process().resume());
   }
 
   /** The old primary wakes up to reads of keys that its successor has overwritten. */

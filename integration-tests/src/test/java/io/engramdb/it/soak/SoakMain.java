@@ -4,6 +4,7 @@ import io.engramdb.it.harness.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -50,6 +51,7 @@ public final class SoakMain {
         options.regions() ? LinkCertificate.create(directory, Host.addresses(regions)) : null;
     String directives =
         (options.flash() ? "flash-size 64mb\nflash-spill-all yes\n" : "")
+            + (options.fullMemory() ? FullMemory.DIRECTIVES : "")
             + (rotation == null ? "" : rotation.directive())
             + (certificate == null ? "" : certificate.directives());
     Mutation mutation = options.mutation();
@@ -61,13 +63,7 @@ public final class SoakMain {
     try {
       List<SideLoad> sides =
           certificate == null
-              ? List.of(
-                  new Bank(testbed),
-                  new EndpointCounters(testbed, directory),
-                  new AsyncWriters(testbed),
-                  new ChangeReader(testbed, directory),
-                  new DocumentClients(testbed),
-                  new TypeWriters(testbed))
+              ? sideLoads(testbed, directory, options)
               : List.of(new RegionRounds(testbed, Regions.link(testbed, certificate)));
       new Soak(testbed, report, sides, rotation).run(options);
     } catch (AssertionError | IOException failure) {
@@ -81,5 +77,19 @@ public final class SoakMain {
     report.print();
     System.out.println("PASSED");
     return PASSED;
+  }
+
+  private static List<SideLoad> sideLoads(Testbed testbed, Path directory, SoakOptions options)
+      throws IOException {
+    List<SideLoad> sides = new ArrayList<>(List.of(new Bank(testbed)));
+    if (options.fullMemory()) {
+      sides.add(new FullMemory(testbed));
+    }
+    sides.add(new EndpointCounters(testbed, directory));
+    sides.add(new AsyncWriters(testbed));
+    sides.add(new ChangeReader(testbed, directory));
+    sides.add(new DocumentClients(testbed));
+    sides.add(new TypeWriters(testbed));
+    return sides;
   }
 }

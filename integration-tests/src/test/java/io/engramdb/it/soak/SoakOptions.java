@@ -19,12 +19,13 @@ record SoakOptions(
     @Nullable Mutation mutation,
     boolean flash,
     boolean encryption,
-    boolean regions) {
+    boolean regions,
+    boolean fullMemory) {
   static final String USAGE =
       """
       Usage: integration-tests/soak [--minutes N] [--seed S] [--faults KIND,...] [--mutation NAME]
                                     [--rounds N] [--warm-up SECONDS] [--flash] [--encryption]
-                                    [--regions]
+                                    [--regions] [--full-memory]
       Checks that two shards lose no write and serve no stale read under faults.
 
         --minutes N        begin new rounds for this long (default: 10)
@@ -37,13 +38,15 @@ record SoakOptions(
         --flash            move every value to a flash tier after each command
         --encryption       give the nodes a data key, and rotate it during the faults
         --regions          link two more regions, write in all three, and add faults between them
+        --full-memory      keep both shards full of small collections, which they evict; no slot moves
 
       Kinds: %s
       Exit codes: 0 passed, 1 failed, 2 wrong usage, 3 could not run.
       """
           .formatted(labels(Mutation.values()), labels(Fault.values()));
 
-  private static final List<String> SWITCHES = List.of("--flash", "--encryption", "--regions");
+  private static final List<String> SWITCHES =
+      List.of("--flash", "--encryption", "--regions", "--full-memory");
 
   static SoakOptions parse(List<String> arguments) {
     int minutes = 10;
@@ -76,24 +79,36 @@ record SoakOptions(
       }
     }
     boolean regions = arguments.contains("--regions");
+    boolean fullMemory = arguments.contains("--full-memory");
+    if (fullMemory && (regions || arguments.contains("--flash"))) {
+      throw new IllegalArgumentException("--full-memory excludes --regions and --flash");
+    }
     return new SoakOptions(
         minutes,
         rounds,
         Duration.ofSeconds(warmUpSeconds),
         seed,
-        possibleFaults(faults, regions),
+        possibleFaults(faults, regions, fullMemory),
         mutation,
         arguments.contains("--flash"),
         arguments.contains("--encryption"),
-        regions);
+        regions,
+        fullMemory);
   }
 
-  private static List<Fault> possibleFaults(List<Fault> chosen, boolean regions) {
+  private static List<Fault> possibleFaults(
+      List<Fault> chosen, boolean regions, boolean fullMemory) {
     if (!regions && chosen.stream().anyMatch(Fault::needsRegions)) {
       throw new IllegalArgumentException("faults between regions need --regions");
     }
+    if (fullMemory && chosen.stream().anyMatch(Fault::movesSlot)) {
+      throw new IllegalArgumentException("a slot cannot move with --full-memory");
+    }
     return chosen.isEmpty()
-        ? Stream.of(Fault.values()).filter(fault -> regions || !fault.needsRegions()).toList()
+        ? Stream.of(Fault.values())
+            .filter(fault -> regions || !fault.needsRegions())
+            .filter(fault -> !fullMemory || !fault.movesSlot())
+            .toList()
         : chosen;
   }
 

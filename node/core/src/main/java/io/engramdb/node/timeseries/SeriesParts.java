@@ -65,7 +65,8 @@ public final class SeriesParts {
       sink.send(Words.command("TS._LOAD", key, links));
     }
     if (header.keepsHistory()) {
-      sink.send(Words.command("TS._LOAD", key, List.of(HistorySwitch.WORD, Fold.encode(header, 0))));
+      sink.send(
+          Words.command("TS._LOAD", key, List.of(HistorySwitch.WORD, Fold.encode(header, 0))));
     }
     sink.send(Words.command("TS.ALTER", key, header.labels.appendTo(settings.alterableWords())));
   }

@@ -39,7 +39,10 @@ enum Control {
   SPANS,
   /** Makes WAIT cover the writes of the client's transactions across shards. */
   WRITTEN,
-  /** Asks for the receipts of the client's previous link to this shard, by its {@link ReceiptPromise}. */
+  /**
+   * Asks for the receipts of the client's previous link to this shard, by its {@link
+   * ReceiptPromise}.
+   */
   RECEIPTS,
   /** Acknowledges {@link Frame#PROMISE_ENDS}. */
   PROMISE_ENDED,

@@ -68,7 +68,8 @@ final class ReceiptPromise {
 
   static ReceiptPromise decode(byte[] payload) {
     Args words = Words.unpack(payload);
-    ReceiptPromise promise = new ReceiptPromise(words.text(0), words.longAt(1), words.text(2), words.longAt(3));
+    ReceiptPromise promise =
+        new ReceiptPromise(words.text(0), words.longAt(1), words.text(2), words.longAt(3));
     promise.number = (int) words.longAt(4);
     return promise;
   }

@@ -5,8 +5,8 @@ import io.engramdb.node.admin.TransactionOperations;
 import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.admin.v1.SettleTransactionsRequest;
 import io.engramdb.node.admin.v1.TransactionList;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.participant.CommitProofs;
@@ -97,8 +97,7 @@ final class Settlement implements TransactionOperations.Port {
     List<CompletableFuture<Reply>> replies = new ArrayList<>();
     for (AttemptId id : OpenTransactions.coordinatedBy(destroyed, records.prepares().keySet())) {
       boolean commits = committed.contains(Protos.nameOf(id));
-      LOG.warn(
-          "An operator {} transaction {}", commits ? "commits" : "aborts", Protos.nameOf(id));
+      LOG.warn("An operator {} transaction {}", commits ? "commits" : "aborts", Protos.nameOf(id));
       // The index of the decision is lost with its log.
       replies.add(commits ? participant.commit(id, 0) : participant.abort(id));
     }

@@ -8,7 +8,8 @@ import io.engramdb.node.transaction.participant.Drafts;
 import io.engramdb.node.transaction.records.TransactionRecords;
 
 /** {@code INFO transactions}. Shard thread only. */
-record TransactionMetrics(TransactionHost host, Coordinator coordinator, Drafts drafts, OpenTransactions open)
+record TransactionMetrics(
+    TransactionHost host, Coordinator coordinator, Drafts drafts, OpenTransactions open)
     implements StatusSource {
   @Override
   public String section() {

@@ -19,17 +19,17 @@ import io.engramdb.node.transaction.commands.CrossShardCommands;
 import io.engramdb.node.transaction.commands.RequestDispatcher;
 import io.engramdb.node.transaction.common.Calls;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.MessageOrder;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.ScratchDatabases;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Coordinator;
 import io.engramdb.node.transaction.coordinator.TwoPhaseCommit;
-import io.engramdb.node.transaction.participant.Wakeups;
 import io.engramdb.node.transaction.participant.CommitProofs;
 import io.engramdb.node.transaction.participant.Drafts;
 import io.engramdb.node.transaction.participant.Participant;
+import io.engramdb.node.transaction.participant.Wakeups;
 import io.engramdb.node.transaction.records.JoinedSlots;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.script.Scripts;
@@ -87,7 +87,8 @@ public final class Transactions implements SpanningPort {
     Calls calls = this::call;
     messageOrder = new MessageOrder(host, calls);
     coordinator =
-        new Coordinator(host, calls, new TwoPhaseCommit(host, calls, drafts, log, messageOrder), random);
+        new Coordinator(
+            host, calls, new TwoPhaseCommit(host, calls, drafts, log, messageOrder), random);
     scripts = new Scripts(host, scratch, log);
     CrossShardCommands crossings = new CrossShardCommands(host, scratch, scripts);
     requests = new RequestDispatcher(host, calls, coordinator, crossings, this::activate);

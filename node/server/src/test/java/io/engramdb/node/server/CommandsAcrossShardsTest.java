@@ -152,7 +152,7 @@ class CommandsAcrossShardsTest {
 
   @Test
   void aKeyOfAnotherTypeDoesNotEndAWait() throws Exception {
-    // Longer than a bell lasts.
+    // Longer than a wakeup lasts.
     client.send("BLPOP a b 5.5\r\n");
     cluster.await(2, "INFO clients", "blocked_clients:1");
     check(other, "SET b text", "+OK|");

@@ -122,7 +122,7 @@ class TransactionFaultsTest {
     }
   }
 
-  /** A shard keeps its lock check while it has a draft, prepare, decision, bell or job. */
+  /** A shard keeps its lock check while it has a draft, prepare, decision, wakeup or job. */
   private static boolean isIdle(Shard shard) {
     return shard.limits().locks == null
         && shard.memory().budget().usedBytes(MemoryBudget.Use.REQUESTS) == 0;

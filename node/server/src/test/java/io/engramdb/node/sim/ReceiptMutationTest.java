@@ -42,7 +42,8 @@ class ReceiptMutationTest {
             skips("settle", "share"),
             "[1, +OK] 1"),
         arguments(Schedule.READ_IS_PARKED, LINK, answers("logParked", 0), "1 -TRYAGAIN 1"),
-        arguments(Schedule.PRIMARY_DIES_AFTER_THE_COMMIT, "proxy.LinkRecovery", answers("add", 0), "2"),
+        arguments(
+            Schedule.PRIMARY_DIES_AFTER_THE_COMMIT, "proxy.LinkRecovery", answers("add", 0), "2"),
         arguments(
             Schedule.SLOT_HAS_MOVED,
             "proxy.LinkRecovery",

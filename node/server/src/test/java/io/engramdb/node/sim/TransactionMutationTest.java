@@ -54,7 +54,8 @@ class TransactionMutationTest {
           new Mutant(LOCKED_KEYS, skips("examine", "isPrepared"), CYCLE);
       case REPLICA_READ_MEETS_A_PREPARED_KEY ->
           new Mutant(LOCKED_KEYS, exchanges("inLinearizableRead", "lockedOut"), CYCLE);
-      case DEPOSED_PRIMARY_IS_ASKED -> new Mutant(TWO_PHASE_COMMIT, skips("outcomeOf", "getEpoch"), HALF);
+      case DEPOSED_PRIMARY_IS_ASKED ->
+          new Mutant(TWO_PHASE_COMMIT, skips("outcomeOf", "getEpoch"), HALF);
       case DEPOSED_PRIMARY_IS_READ ->
           new Mutant(PARTICIPANT, redirects("confirm", "confirm", MUTANTS), CYCLE);
       case READER_LOSES_ITS_LOCKS ->

@@ -1,8 +1,8 @@
 package io.engramdb.node.sim;
 
-import static io.engramdb.node.transaction.v1.Request.Kind.GET_OUTCOME;
 import static io.engramdb.node.transaction.v1.Request.Kind.COMMIT;
 import static io.engramdb.node.transaction.v1.Request.Kind.EXECUTE;
+import static io.engramdb.node.transaction.v1.Request.Kind.GET_OUTCOME;
 import static io.engramdb.node.transaction.v1.Request.Kind.PREPARE;
 
 import io.engramdb.node.base.SlotSet;

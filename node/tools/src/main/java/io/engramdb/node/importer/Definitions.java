@@ -159,8 +159,8 @@ final class Definitions {
   }
 
   /** The indexes of the database that becomes database 0, by name. */
-  private static Map<String, IndexSchema> schemas(SourceAndTarget sides, Primaries side, boolean required)
-      throws IOException {
+  private static Map<String, IndexSchema> schemas(
+      SourceAndTarget sides, Primaries side, boolean required) throws IOException {
     Map<String, IndexSchema> schemas = new TreeMap<>();
     Integer only = sides.options().database();
     int database = only == null ? 0 : only;

@@ -11,7 +11,8 @@ record SourceAndTarget(
     Servers target,
     Topology targetTopology) {
 
-  static SourceAndTarget discover(ImportOptions options, Servers source, Servers target) throws IOException {
+  static SourceAndTarget discover(ImportOptions options, Servers source, Servers target)
+      throws IOException {
     return new SourceAndTarget(options, source, source.discover(), target, target.discover());
   }
 

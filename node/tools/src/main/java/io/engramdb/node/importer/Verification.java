@@ -39,8 +39,8 @@ public record Verification(String state, long keys, long differences, List<Findi
     }
   }
 
-  private static Verification compare(SourceAndTarget sides, KeyComparer comparer, ImportProgress progress)
-      throws IOException {
+  private static Verification compare(
+      SourceAndTarget sides, KeyComparer comparer, ImportProgress progress) throws IOException {
     ImportOptions options = sides.options();
     List<Finding> findings =
         new ArrayList<>(new Definitions(line -> progress.say("warning: " + line)).compare(sides));

@@ -135,7 +135,9 @@ public final class CutMember {
     if (durable.snapshotStatus().running()) {
       return CutReplies.of(Status.PENDING, "another snapshot is running");
     }
-    return hasCaughtUp(request) ? CutReplies.DONE : CutReplies.of(Status.UNAVAILABLE, "its member lags");
+    return hasCaughtUp(request)
+        ? CutReplies.DONE
+        : CutReplies.of(Status.UNAVAILABLE, "its member lags");
   }
 
   private void begin(Task task, CutRequest request, Consumer<CutReply> reply) {

@@ -143,7 +143,8 @@ public final class CutPrimary {
         () -> !TransactionRecords.of(shard.keyspaces()).hasPrepares(),
         CutReplies.clockMs(scheduler) + pauseMs / 2,
         () ->
-            CutReplies.after(scheduler, shard.reads().confirm().thenApply(_ -> CutReplies.DONE), reply));
+            CutReplies.after(
+                scheduler, shard.reads().confirm().thenApply(_ -> CutReplies.DONE), reply));
   }
 
   private void resume() {

@@ -10,19 +10,19 @@ import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
 import io.engramdb.node.transaction.coordinator.Job;
 import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
-import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Reply.Status;
 import io.engramdb.node.transaction.v1.Request;
 import io.engramdb.node.transaction.v1.Request.Kind;
+import io.engramdb.node.transaction.v1.Wakeup;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,7 +65,10 @@ final class BlockedCommand {
   private CompletableFuture<Status> wakeupStatus = new CompletableFuture<>();
 
   BlockedCommand(
-      TransactionHost host, RequestDispatcher requests, Invocation command, UnaryOperator<KeyWait> onBlocking) {
+      TransactionHost host,
+      RequestDispatcher requests,
+      Invocation command,
+      UnaryOperator<KeyWait> onBlocking) {
     this.host = host;
     this.requests = requests;
     this.command = command;

@@ -40,7 +40,11 @@ final class ClientRequest implements SpanningReply {
   private boolean cancelled;
 
   ClientRequest(
-      TransactionHost host, TransactionStats stats, CommandSpec spec, Args args, ClientState client) {
+      TransactionHost host,
+      TransactionStats stats,
+      CommandSpec spec,
+      Args args,
+      ClientState client) {
     this.host = host;
     this.stats = stats;
     executor = host.shard().executor();

@@ -5,8 +5,8 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.JobReceipt;
-import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Result;
+import io.engramdb.node.transaction.v1.Wakeup;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param script what a script has left to do after the commit
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-public record CommandResult(byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Nullable CallReport script)
+public record CommandResult(
+    byte[] reply, @Nullable Blocked blocked, ScriptRunner.@Nullable CallReport script)
     implements ClientRequest.Output {
   /**
    * A command that has found nothing.

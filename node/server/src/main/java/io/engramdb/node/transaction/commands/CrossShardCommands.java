@@ -8,10 +8,10 @@ import io.engramdb.node.command.KeyGroups;
 import io.engramdb.node.command.KeyWait;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.StepRunner;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.common.ScratchDatabases;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.v1.Wakeup;
 import java.util.ArrayList;
@@ -81,7 +81,8 @@ public final class CrossShardCommands {
               ? StreamReads.run(attempt, command)
               : CompletableFuture.completedFuture(withoutData(command));
       case FIRST_FOUND -> unlessMalformed(command, none -> Pops.run(attempt, command, none));
-      case LIST_MOVE -> unlessMalformed(command, none -> ElementMoves.ofList(attempt, command, none));
+      case LIST_MOVE ->
+          unlessMalformed(command, none -> ElementMoves.ofList(attempt, command, none));
       case SET_MOVE -> ElementMoves.ofSet(attempt, command);
       case NONE -> throw CommandError.CROSS_SLOT;
     };
@@ -110,7 +111,8 @@ public final class CrossShardCommands {
   CommandResult withoutData(Invocation command) {
     host.shard().beginTurn();
     StepRunner.Setting setting = Gathering.settingOf(command, host.shard().nowMs());
-    ScratchDatabases.Output output = scratch.use(() -> scratch.run(command.spec(), command.args(), setting));
+    ScratchDatabases.Output output =
+        scratch.use(() -> scratch.run(command.spec(), command.args(), setting));
     KeyWait wait = output.waitsFor();
     if (wait == null) {
       return CommandResult.of(output.reply());

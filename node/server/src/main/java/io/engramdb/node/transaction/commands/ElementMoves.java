@@ -21,7 +21,8 @@ final class ElementMoves {
   private ElementMoves() {}
 
   /** LMOVE and its relatives. {@code none} is the answer without a source. */
-  static CompletableFuture<CommandResult> ofList(Attempt attempt, Invocation command, CommandResult none) {
+  static CompletableFuture<CommandResult> ofList(
+      Attempt attempt, Invocation command, CommandResult none) {
     Args args = command.args();
     // RPOPLPUSH and BRPOPLPUSH name no sides.
     boolean fromHead = args.count() >= 5 && args.is(3, "LEFT");

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param writes for some keys, the commands that replace storing what the handler leaves there
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record GatherPlan(Args request, byte @Nullable [] reply, Map<DatabaseKey, List<RequestBuilder>> writes) {
+record GatherPlan(
+    Args request, byte @Nullable [] reply, Map<DatabaseKey, List<RequestBuilder>> writes) {
   static GatherPlan of(Args request) {
     return new GatherPlan(request, null, Map.of());
   }

@@ -140,16 +140,20 @@ final class MemberFilter {
 
   private CompletableFuture<Long> countCommon(List<DatabaseKey> keys, int atMost) {
     return operands
-        .askShard(origin, new RequestBuilder("zintercard").addCounted(keys).add("LIMIT").add(atMost))
+        .askShard(
+            origin, new RequestBuilder("zintercard").addCounted(keys).add("LIMIT").add(atMost))
         .thenApply(reply -> Resp.number(Operands.checked(reply)));
   }
 
   private CompletableFuture<Long> filterResultOf(List<DatabaseKey> together) {
     return operands
         .askShard(
-            origin, new RequestBuilder(need == Need.DIFFERENCE ? "zdiff" : "zinter").addCounted(together))
+            origin,
+            new RequestBuilder(need == Need.DIFFERENCE ? "zdiff" : "zinter").addCounted(together))
         .thenCompose(
-            reply -> MemberScores.lookUp(operands, origin, RequestBuilder.ofReply(Operands.checked(reply))))
+            reply ->
+                MemberScores.lookUp(
+                    operands, origin, RequestBuilder.ofReply(Operands.checked(reply))))
         .thenCompose(this::filter);
   }
 
@@ -167,7 +171,9 @@ final class MemberFilter {
   /** Returns the size of the result so far. */
   private CompletableFuture<Long> filter(MemberScores candidates) {
     return Attempt.all(
-            others.stream().map(key -> MemberScores.lookUp(operands, key, candidates.names())).toList())
+            others.stream()
+                .map(key -> MemberScores.lookUp(operands, key, candidates.names()))
+                .toList())
         .thenApply(inOthers -> keep(candidates, inOthers));
   }
 

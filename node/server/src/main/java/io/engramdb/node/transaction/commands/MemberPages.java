@@ -36,7 +36,8 @@ final class MemberPages {
   /** Reads about that many members. */
   CompletableFuture<MemberScores> next(int count) {
     if (MemberScores.isSorted(operands, key)) {
-      RequestBuilder range = new RequestBuilder("zrange", key).add(rank).add(rank + count - 1).add("WITHSCORES");
+      RequestBuilder range =
+          new RequestBuilder("zrange", key).add(rank).add(rank + count - 1).add("WITHSCORES");
       rank += count;
       hasNext = rank < operands.summary(key).elements();
       return operands.ask(key, range).thenApply(MemberScores::ofPairs);
@@ -58,7 +59,8 @@ final class MemberPages {
     cursor = Resp.bulk(Arrays.copyOf(content, cursorEnd));
     hasNext = cursor[0] != '0';
     List<byte[]> names = new ArrayList<>();
-    for (byte[] name : RequestBuilder.ofReply(Arrays.copyOfRange(content, cursorEnd, content.length))) {
+    for (byte[] name :
+        RequestBuilder.ofReply(Arrays.copyOfRange(content, cursorEnd, content.length))) {
       if (recentHashes.add(Xxh3.hash64(name, name.length))) {
         names.add(name);
       }

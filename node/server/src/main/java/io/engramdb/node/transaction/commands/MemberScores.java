@@ -41,7 +41,8 @@ record MemberScores(List<byte[]> names, List<byte @Nullable []> scores) {
     return members;
   }
 
-  static CompletableFuture<MemberScores> lookUp(Operands operands, DatabaseKey key, List<byte[]> names) {
+  static CompletableFuture<MemberScores> lookUp(
+      Operands operands, DatabaseKey key, List<byte[]> names) {
     if (names.isEmpty()) {
       return completedFuture(ofSet(names));
     }

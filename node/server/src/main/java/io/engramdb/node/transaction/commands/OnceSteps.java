@@ -5,9 +5,9 @@ import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.OnceMarker;
 import io.engramdb.node.command.OnceRequest;
 import io.engramdb.node.engine.DatabaseKey;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.v1.Result;
 import java.io.ByteArrayOutputStream;
@@ -72,7 +72,6 @@ record OnceSteps(TransactionHost host, OnceRequest request, Invocation command) 
       reply.forEach(kept::writeBytes);
     }
     return attempt.require(
-        key(),
-        command.step(Protos.wordsOf(request.markerCommand(protocol(), kept.toByteArray()))));
+        key(), command.step(Protos.wordsOf(request.markerCommand(protocol(), kept.toByteArray()))));
   }
 }

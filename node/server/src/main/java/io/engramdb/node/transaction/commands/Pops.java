@@ -16,7 +16,8 @@ final class Pops {
   private Pops() {}
 
   /** {@code none} is the answer if no key exists. */
-  static CompletableFuture<CommandResult> run(Attempt attempt, Invocation command, CommandResult none) {
+  static CompletableFuture<CommandResult> run(
+      Attempt attempt, Invocation command, CommandResult none) {
     return firstFound(attempt, command)
         .thenCompose(
             found ->
@@ -52,6 +53,8 @@ final class Pops {
     }
     words.add(all.get(key.word()));
     words.addAll(all.subList(keys.getLast().word() + 1, all.size()));
-    return attempt.run(key.key(), command.step(words).setMayBlock(false)).thenApply(CommandResult::of);
+    return attempt
+        .run(key.key(), command.step(words).setMayBlock(false))
+        .thenApply(CommandResult::of);
   }
 }

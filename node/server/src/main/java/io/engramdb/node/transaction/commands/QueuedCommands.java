@@ -16,8 +16,8 @@ import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.command.TransactionState.Queued;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.CommandExecutor;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.JobReceipt;
 import io.engramdb.node.transaction.v1.Caller;
@@ -43,7 +43,8 @@ final class QueuedCommands {
   }
 
   /** Its commands have run. Those that use data have these answers. */
-  private record Ran(List<CommandResult> answers, @Nullable ReplyPreview preview) implements Result {}
+  private record Ran(List<CommandResult> answers, @Nullable ReplyPreview preview)
+      implements Result {}
 
   /** None has run. Only a duplicate has a preview. */
   private record Skipped(CommandResult reply, @Nullable ReplyPreview preview) implements Result {}
@@ -138,7 +139,9 @@ final class QueuedCommands {
   }
 
   boolean runsInSteps() {
-    return once != null || !watched.isEmpty() || dataCommands().anyMatch(CrossShardCommands::runsInSteps);
+    return once != null
+        || !watched.isEmpty()
+        || dataCommands().anyMatch(CrossShardCommands::runsInSteps);
   }
 
   int scriptCount() {
@@ -239,7 +242,8 @@ final class QueuedCommands {
     };
   }
 
-  private List<byte[]> piecesOf(Iterator<CommandResult> withData, Iterator<CommandResult> withoutData) {
+  private List<byte[]> piecesOf(
+      Iterator<CommandResult> withData, Iterator<CommandResult> withoutData) {
     List<byte[]> pieces = new ArrayList<>(List.of(EncodedReply.header('*', items.size())));
     for (Item item : items) {
       CommandError refusal = item.refusal();

@@ -26,7 +26,8 @@ record ReplyPreview(List<CommandResult> replies, QueuedSettings settings) {
   }
 
   /** Runs the commands in their order, and then restores the client's settings. */
-  static ReplyPreview of(List<Invocation> commands, ClientState client, CrossShardCommands crossings) {
+  static ReplyPreview of(
+      List<Invocation> commands, ClientState client, CrossShardCommands crossings) {
     QueuedSettings before = QueuedSettings.of(client);
     try {
       List<CommandResult> replies = new ArrayList<>();

@@ -10,8 +10,8 @@ import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.TransactionEviction;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Coordinator;
 import io.engramdb.node.transaction.coordinator.Job;
@@ -45,7 +45,11 @@ public final class RequestDispatcher {
   private final Runnable onActivity;
 
   public RequestDispatcher(
-      TransactionHost host, Calls calls, Coordinator coordinator, CrossShardCommands crossings, Runnable onActivity) {
+      TransactionHost host,
+      Calls calls,
+      Coordinator coordinator,
+      CrossShardCommands crossings,
+      Runnable onActivity) {
     this.host = host;
     this.calls = calls;
     this.coordinator = coordinator;

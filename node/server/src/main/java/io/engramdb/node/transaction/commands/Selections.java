@@ -19,7 +19,8 @@ final class Selections {
     return select(operands, new RequestBuilder("zrange").addAll(args, 2, args.count()))
         .thenApply(
             _ ->
-                GatherPlan.of(new RequestBuilder("zrangestore").addAll(args, 1, 3).add(0).add(-1).toArgs()));
+                GatherPlan.of(
+                    new RequestBuilder("zrangestore").addAll(args, 1, 3).add(0).add(-1).toArgs()));
   }
 
   /** Fetches the members that a search may name as its center, without which it would fail. */
@@ -76,7 +77,8 @@ final class Selections {
         .askShard(operands.sources().getFirst(), read)
         .thenCompose(
             reply ->
-                fetchMembers(operands, operands.refuses(reply) ? List.of() : RequestBuilder.ofReply(reply)));
+                fetchMembers(
+                    operands, operands.refuses(reply) ? List.of() : RequestBuilder.ofReply(reply)));
   }
 
   private static CompletableFuture<?> fetchMembers(Operands operands, List<byte[]> names) {

@@ -89,7 +89,8 @@ final class Sorting {
   }
 
   private CompletableFuture<?> project(byte[] selected) {
-    List<byte[]> elements = operands.refuses(selected) ? List.of() : RequestBuilder.ofReply(selected);
+    List<byte[]> elements =
+        operands.refuses(selected) ? List.of() : RequestBuilder.ofReply(selected);
     operands.beginExcerpt(source, ValueType.LIST.wireName());
     operands.extendExcerpt(source, "rpush", elements);
     return fetchNamed(gets, elements);
@@ -99,7 +100,8 @@ final class Sorting {
   private CompletableFuture<?> fetchNamedBy(List<SortPattern> patterns, RequestBuilder read) {
     byte[] reply = patterns.isEmpty() ? null : operands.evaluate(read.toArgs());
     return fetchNamed(
-        patterns, reply == null || EncodedReply.isError(reply) ? List.of() : RequestBuilder.ofReply(reply));
+        patterns,
+        reply == null || EncodedReply.isError(reply) ? List.of() : RequestBuilder.ofReply(reply));
   }
 
   private CompletableFuture<?> fetchNamed(List<SortPattern> patterns, List<byte[]> elements) {
@@ -119,7 +121,8 @@ final class Sorting {
   }
 
   private CompletableFuture<?> fetch(DatabaseKey key, byte @Nullable [] field) {
-    RequestBuilder read = field == null ? new RequestBuilder("get", key) : new RequestBuilder("hget", key).add(field);
+    RequestBuilder read =
+        field == null ? new RequestBuilder("get", key) : new RequestBuilder("hget", key).add(field);
     return operands
         .fetchType(key)
         .thenAcceptBoth(

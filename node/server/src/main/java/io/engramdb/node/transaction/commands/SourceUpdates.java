@@ -128,7 +128,8 @@ final class SourceUpdates {
     return MemberScores.ofPairs(operands.evaluate(union.add("WITHSCORES").toArgs()));
   }
 
-  private static GatherPlan adding(Operands operands, MemberScores added, MemberScores old, String function) {
+  private static GatherPlan adding(
+      Operands operands, MemberScores added, MemberScores old, String function) {
     boolean sorted = MemberScores.isSorted(operands, targetOf(operands));
     List<byte[]> arguments = new ArrayList<>();
     int growth = 0;
@@ -206,7 +207,9 @@ final class SourceUpdates {
               byte[] result = operands.evaluate(args, new RequestBuilder("get", target).toArgs());
               return Resp.isNil(result)
                   ? GatherPlan.of(args)
-                  : storing(operands, new RequestBuilder("setrange", target).add(0).add(Resp.bulk(result)))
+                  : storing(
+                          operands,
+                          new RequestBuilder("setrange", target).add(0).add(Resp.bulk(result)))
                       .answering(Math.max(headBytes, Resp.number(length)));
             });
   }

@@ -6,10 +6,10 @@ import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
 import io.engramdb.node.transaction.coordinator.Attempt;
-import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Command;
 import io.engramdb.node.transaction.v1.Result;
 import io.engramdb.node.transaction.v1.Wait;
+import io.engramdb.node.transaction.v1.Wakeup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -98,7 +98,8 @@ final class StreamReads {
     long againInMs =
         waits.stream().mapToLong(Wait::getAgainInMs).filter(ms -> ms >= 0).min().orElse(-1);
     long timeoutMs = waits.getFirst().getTimeoutMs();
-    return CommandResult.of(new CommandResult.Blocked(Protos.argsOf(again), timeoutMs, againInMs, conditions));
+    return CommandResult.of(
+        new CommandResult.Blocked(Protos.argsOf(again), timeoutMs, againInMs, conditions));
   }
 
   /** All words but the consumer's name, because the consumers of a group wait for the same. */

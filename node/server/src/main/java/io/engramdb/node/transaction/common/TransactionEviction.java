@@ -30,7 +30,10 @@ public final class TransactionEviction {
     budget.roomMaker().makeRoom(new Shortage(2 * bytes, wantedBytes, 0, false, spared(keys)));
   }
 
-  /** For a failure of {@link ScratchDatabases#use}. Returns whether the data have shrunk for another try. */
+  /**
+   * For a failure of {@link ScratchDatabases#use}. Returns whether the data have shrunk for another
+   * try.
+   */
   public static boolean afterFailure(
       TransactionHost host, RuntimeException failure, Collection<DatabaseKey> keys) {
     MemoryBudget budget = host.shard().memory().budget();

@@ -11,10 +11,10 @@ import io.engramdb.node.command.EncodedReply;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Resp;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Caller;
@@ -125,7 +125,8 @@ public final class Attempt {
     return owner;
   }
 
-  public static @Nullable String ownerOf(TransactionHost host, Map<String, SlotSet> owners, int slot) {
+  public static @Nullable String ownerOf(
+      TransactionHost host, Map<String, SlotSet> owners, int slot) {
     if (host.shards().serves(slot)) {
       return host.shards().ownId();
     }

@@ -2,9 +2,9 @@ package io.engramdb.node.transaction.coordinator;
 
 import com.google.protobuf.ByteString;
 import io.engramdb.node.command.Args;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.MessageOrder;
 import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.v1.Event;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.engramdb.node.transaction.coordinator;
 
 import io.engramdb.node.shard.KeyLocks;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.Timeouts;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.v1.Execute;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Request;

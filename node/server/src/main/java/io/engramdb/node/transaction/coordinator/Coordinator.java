@@ -3,8 +3,8 @@ package io.engramdb.node.transaction.coordinator;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
 import java.util.ArrayList;
@@ -54,7 +54,8 @@ public final class Coordinator {
   private long lastNumber;
   private long contendedUntilMs = Long.MIN_VALUE;
 
-  public Coordinator(TransactionHost host, Calls calls, TwoPhaseCommit twoPhaseCommit, RandomGenerator random) {
+  public Coordinator(
+      TransactionHost host, Calls calls, TwoPhaseCommit twoPhaseCommit, RandomGenerator random) {
     this.host = host;
     this.calls = calls;
     this.twoPhaseCommit = twoPhaseCommit;

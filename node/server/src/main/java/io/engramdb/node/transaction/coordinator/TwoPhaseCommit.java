@@ -2,10 +2,10 @@ package io.engramdb.node.transaction.coordinator;
 
 import io.engramdb.node.base.Invariant;
 import io.engramdb.node.transaction.common.Calls;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LocalDraft;
 import io.engramdb.node.transaction.common.MessageOrder;
 import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
@@ -65,7 +65,11 @@ public final class TwoPhaseCommit {
   private final Map<AttemptId, Set<String>> unacknowledged = new HashMap<>();
 
   public TwoPhaseCommit(
-      TransactionHost host, Calls calls, LocalDraft local, TransactionLog log, MessageOrder messageOrder) {
+      TransactionHost host,
+      Calls calls,
+      LocalDraft local,
+      TransactionLog log,
+      MessageOrder messageOrder) {
     this.messageOrder = messageOrder;
     this.host = host;
     this.calls = calls;
@@ -95,8 +99,8 @@ public final class TwoPhaseCommit {
   /**
    * Ends an attempt whose commands have all run.
    *
-   * @param allowsOnePhase whether a single other shard may commit in one phase. That saves two commits, but its
-   *     failure leaves the outcome unknown
+   * @param allowsOnePhase whether a single other shard may commit in one phase. That saves two
+   *     commits, but its failure leaves the outcome unknown
    * @param decided runs when the attempt no longer needs locks on this shard
    */
   void commit(Attempt attempt, boolean allowsOnePhase, Runnable decided) {
@@ -152,8 +156,7 @@ public final class TwoPhaseCommit {
 
   private static void countVote(Attempt attempt, Reply vote) {
     if (vote.getStatus() != Status.OK) {
-      attempt.fail(
-          vote.getStatus() == Status.REFUSED ? Protos.errorOf(vote) : Interruption.RETRY);
+      attempt.fail(vote.getStatus() == Status.REFUSED ? Protos.errorOf(vote) : Interruption.RETRY);
     }
   }
 
@@ -267,7 +270,9 @@ public final class TwoPhaseCommit {
           } else {
             long nextPauseMs = Math.min(2 * pauseMs, MAX_REPEAT_MS);
             host.scheduler()
-                .schedule(() -> sendUntilAcknowledged(shard, request, untilMs, nextPauseMs, done), pauseMs);
+                .schedule(
+                    () -> sendUntilAcknowledged(shard, request, untilMs, nextPauseMs, done),
+                    pauseMs);
           }
         },
         _ -> done.complete(false));

@@ -1,7 +1,7 @@
 package io.engramdb.node.transaction.participant;
 
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;

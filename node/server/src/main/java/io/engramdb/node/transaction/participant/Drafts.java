@@ -11,13 +11,13 @@ import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.Shard;
 import io.engramdb.node.shard.ShardTier;
 import io.engramdb.node.transaction.common.Faults;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LocalDraft;
 import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.common.Protos;
-import io.engramdb.node.transaction.common.TransactionEviction;
 import io.engramdb.node.transaction.common.ScratchDatabases;
 import io.engramdb.node.transaction.common.Timeouts;
+import io.engramdb.node.transaction.common.TransactionEviction;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.AttemptId;
 import io.engramdb.node.transaction.v1.Caller;
@@ -58,7 +58,11 @@ public final class Drafts implements LocalDraft {
   private boolean pollScheduled;
   private long pausedUntilMs = Long.MIN_VALUE;
 
-  public Drafts(TransactionHost host, ScratchDatabases scratch, LockedKeys.SpanTest spanTest, RandomGenerator draftIds) {
+  public Drafts(
+      TransactionHost host,
+      ScratchDatabases scratch,
+      LockedKeys.SpanTest spanTest,
+      RandomGenerator draftIds) {
     this.host = host;
     this.draftIds = draftIds;
     shard = host.shard();
@@ -88,7 +92,8 @@ public final class Drafts implements LocalDraft {
     Draft draft = table.find(request.getId());
     if (draft == null && request.getDraftId() == 0 && takesPart()) {
       draft =
-          new Draft(request.getId(), draftIds.nextLong() | 1, execute.getAge(), LockMode.of(execute));
+          new Draft(
+              request.getId(), draftIds.nextLong() | 1, execute.getAge(), LockMode.of(execute));
       table.open(draft);
     }
     if (draft == null

@@ -2,8 +2,8 @@ package io.engramdb.node.transaction.participant;
 
 import io.engramdb.node.engine.DatabaseKey;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LockMode;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.records.ListedKeys;
 import io.engramdb.node.transaction.records.TransactionRecords;
 import io.engramdb.node.transaction.v1.Listing;
@@ -91,7 +91,8 @@ final class LockRules {
   }
 
   private boolean isPrepared(Draft draft, DatabaseKey key) {
-    return records.isPrepared(key) || (draft.lockMode == LockMode.EXCLUSIVE && records.isListed(key));
+    return records.isPrepared(key)
+        || (draft.lockMode == LockMode.EXCLUSIVE && records.isListed(key));
   }
 
   private List<Draft> conflictsOf(Draft draft, DatabaseKey key) {

@@ -10,15 +10,15 @@ import io.engramdb.node.engine.Entry;
 import io.engramdb.node.engine.value.ValueType;
 import io.engramdb.node.shard.KeyChangeListener;
 import io.engramdb.node.shard.Shard;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.common.Protos;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.v1.Age;
 import io.engramdb.node.transaction.v1.AttemptId;
-import io.engramdb.node.transaction.v1.Wakeup;
 import io.engramdb.node.transaction.v1.Reply;
 import io.engramdb.node.transaction.v1.Reply.Status;
 import io.engramdb.node.transaction.v1.Step;
+import io.engramdb.node.transaction.v1.Wakeup;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +35,8 @@ import java.util.concurrent.CompletableFuture;
  * fires one consuming wakeup at a time, and the next if it is still ready after a change or a tick.
  */
 public final class Wakeups implements KeyChangeListener {
-  private record Waiter(AttemptId id, Wakeup wakeup, long untilMs, CompletableFuture<Reply> reply) {}
+  private record Waiter(
+      AttemptId id, Wakeup wakeup, long untilMs, CompletableFuture<Reply> reply) {}
 
   private static final Comparator<Waiter> OLDEST_FIRST =
       Comparator.<Waiter, Age>comparing(waiter -> waiter.wakeup().getAge(), Protos::compare)
@@ -76,7 +77,9 @@ public final class Wakeups implements KeyChangeListener {
     waiters.put(id, waiter);
     heapBytes += costOf(wakeup);
     for (Wakeup.Condition condition : wakeup.getConditionsList()) {
-      conditions.computeIfAbsent(keyOf(condition), _ -> new TreeMap<>(OLDEST_FIRST)).put(waiter, condition);
+      conditions
+          .computeIfAbsent(keyOf(condition), _ -> new TreeMap<>(OLDEST_FIRST))
+          .put(waiter, condition);
     }
     if (wakeup.getConditionsList().stream().anyMatch(this::isReady)) {
       fire(waiter, Status.OK);
@@ -124,7 +127,8 @@ public final class Wakeups implements KeyChangeListener {
   private boolean isReady(Wakeup.Condition condition) {
     DatabaseKey key = keyOf(condition);
     ValueType type = shard.keyspaces().database(key.database()).typeOf(key.name().array());
-    boolean suits = condition.getAlsoWhenGone() || (type != null && type.name().equals(condition.getType()));
+    boolean suits =
+        condition.getAlsoWhenGone() || (type != null && type.name().equals(condition.getType()));
     return suits && (!condition.hasProbe() || !blocks(condition.getProbe(), key));
   }
 

@@ -37,7 +37,11 @@ final class ScriptExecution implements RunningScript {
   private boolean slow;
 
   ScriptExecution(
-      TransactionHost host, Attempt attempt, Invocation command, PortableScript script, ScriptSteps steps) {
+      TransactionHost host,
+      Attempt attempt,
+      Invocation command,
+      PortableScript script,
+      ScriptSteps steps) {
     this.host = host;
     this.attempt = attempt;
     this.script = script;

@@ -12,10 +12,10 @@ import io.engramdb.node.shard.StepRunner;
 import io.engramdb.node.transaction.commands.CommandResult;
 import io.engramdb.node.transaction.commands.Invocation;
 import io.engramdb.node.transaction.commands.ScriptRunner;
-import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.LockMode;
 import io.engramdb.node.transaction.common.Protos;
 import io.engramdb.node.transaction.common.ScratchDatabases;
+import io.engramdb.node.transaction.common.TransactionHost;
 import io.engramdb.node.transaction.common.TransactionLog;
 import io.engramdb.node.transaction.coordinator.Attempt;
 import io.engramdb.node.transaction.coordinator.Interruption;
@@ -80,7 +80,8 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
   }
 
   /** The attempt must not commit with, or answer from, a library that may yet be lost (R16). */
-  private CompletableFuture<CommandResult> afterScriptsCommit(CompletableFuture<CommandResult> answer) {
+  private CompletableFuture<CommandResult> afterScriptsCommit(
+      CompletableFuture<CommandResult> answer) {
     if (!tools.live().hasUncommittedScripts()) {
       return answer;
     }
