@@ -121,6 +121,8 @@ prepare_build() {
   local jar
   # A build of release 0.3 leaves resources and generated sources that now belong to other modules.
   [ ! -e "$1/node/server/target/classes/commands/search.json" ] || rm -rf "$1"/node/{core,server}/target
+  # Release 0.4 generated these from a message that has another name now.
+  rm -f "$1"/node/server/target/generated-sources/protobuf/io/engramdb/node/transaction/v1/Bell{,OrBuilder}.java
   # Maven writes into the jars that it replaces; servers that run go on reading the old ones.
   for jar in "$1"/node/target/*.jar "$1"/node/target/lib/{node,txlog,snapshot}-*.jar; do
     [ -f "$jar" ] && cp -p "$jar" "$jar.new" && mv "$jar.new" "$jar"
