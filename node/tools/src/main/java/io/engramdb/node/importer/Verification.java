@@ -30,7 +30,7 @@ public record Verification(String state, long keys, long differences, List<Findi
       throws ImportFailedException {
     try (Servers source = Servers.source(options);
         Servers target = Servers.target(options, "engram-verify")) {
-      Sides sides = Sides.discover(options, source, target);
+      SourceAndTarget sides = SourceAndTarget.discover(options, source, target);
       try (KeyComparer comparer = new KeyComparer(sides)) {
         return compare(sides, comparer, progress);
       }
@@ -39,8 +39,8 @@ public record Verification(String state, long keys, long differences, List<Findi
     }
   }
 
-  private static Verification compare(Sides sides, KeyComparer comparer, ImportProgress progress)
-      throws IOException {
+  private static Verification compare(
+      SourceAndTarget sides, KeyComparer comparer, ImportProgress progress) throws IOException {
     ImportOptions options = sides.options();
     List<Finding> findings =
         new ArrayList<>(new Definitions(line -> progress.say("warning: " + line)).compare(sides));
