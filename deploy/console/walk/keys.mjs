@@ -272,6 +272,24 @@ async function browseLargeData(ui) {
   python("client.delete('m:large')");
 }
 
+async function useAnotherDatabase(ui) {
+  await ui.open("/clusters/shop/commands");
+  await ui.fill({ Database: "1", Command: "RPUSH mail-queue job" });
+  await ui.button("Run").click();
+  await ui.see("· database 1");
+  await ui.capture("commands-database");
+  await ui.open("/clusters/shop/keys");
+  await find(ui, "mail-queue");
+  await ui.see("No keys match in database 0");
+  await ui.capture("keys-other-databases");
+  await ui.page.getByRole("link", { name: "Database 1 has 1 key" }).click();
+  await ui.page.getByRole("button", { name: "mail-queue" }).click();
+  await ui.see("job", details(ui));
+  await ui.capture("keys-database");
+  await submit(ui, "Delete key");
+  await ui.see("This key does not exist in database 1");
+}
+
 export const steps = [
   browseKeys,
   editKeys,
@@ -279,6 +297,7 @@ export const steps = [
   viewSeries,
   viewOtherTypes,
   runCommands,
+  useAnotherDatabase,
   queryIndex,
   readJsonHits,
   browseLargeData,

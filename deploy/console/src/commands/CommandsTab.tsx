@@ -6,6 +6,7 @@ import { useCluster } from "../clusters/cluster";
 import { shardName } from "../clusters/shardNames";
 import { Select, TextArea } from "../forms/fields";
 import { AdministratorsOnly } from "../keys/AdministratorsOnly";
+import { DatabaseSelect, useDatabase } from "../keys/database";
 import { formatMicros, plural } from "../text/format";
 import { Card } from "../ui/Card";
 import { formatReply, type Reply } from "./reply";
@@ -35,9 +36,9 @@ export function CommandsTab() {
   );
 }
 
-async function run(ClusterName: string, commands: string, shard: string) {
+async function run(ClusterName: string, Database: number, commands: string, shard: string) {
   try {
-    const input = { ClusterName, Commands: commands, Shard: shard || undefined };
+    const input = { ClusterName, Database, Commands: commands, Shard: shard || undefined };
     const { Results, Shard, NotRun, Micros } = await perform<Transcript>("RunCommands", input);
     const output: Entry["output"] = [];
     for (const { Reply, Note } of Results) {
@@ -47,7 +48,12 @@ async function run(ClusterName: string, commands: string, shard: string) {
     }
     if (NotRun > 0)
       output.push({ text: `Not run: the last ${plural(NotRun, "command")}.`, tone: "bad" });
-    return { output, summary: formatMicros(Micros) + (Shard ? ` · ${shardName(Shard)}` : "") };
+    const facts = [
+      formatMicros(Micros),
+      Database > 0 && `database ${Database}`,
+      Shard && shardName(Shard),
+    ];
+    return { output, summary: facts.filter(Boolean).join(" · ") };
   } catch (error) {
     return { output: [{ text: (error as Error).message, tone: "bad" as const }] };
   }
@@ -59,13 +65,14 @@ const isOpenTransaction = (text: string) =>
 
 function CommandLine() {
   const cluster = useCluster();
+  const database = useDatabase();
   const [text, setText] = useState("");
   const [shard, setShard] = useState("");
   const [entries, setEntries] = useState<Entry[]>([]);
   const log = useRef<HTMLDivElement>(null);
   const recalled = useRef(0);
   const { mutate, isPending } = useMutation({
-    mutationFn: (commands: string) => run(cluster.Name, commands, shard),
+    mutationFn: (commands: string) => run(cluster.Name, database, commands, shard),
     onSuccess: (result, commands) =>
       setEntries((last) => [
         ...last.slice(1 - MAX_ENTRIES),
@@ -141,6 +148,7 @@ function CommandLine() {
           onChange={(event) => setText(event.target.value)}
           onKeyDown={onKeyDown}
         />
+        <DatabaseSelect />
         {cluster.NumberOfShards > 1 && (
           <Select
             label="Without a key, ask"

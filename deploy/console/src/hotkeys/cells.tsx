@@ -8,7 +8,7 @@ import { formatNumber } from "../text/format";
 import type { RankedKey } from "./types";
 
 export function KeyCell({ ranked, type }: { ranked: RankedKey; type?: string }) {
-  const path = keyPath(useCluster().Name, ranked.Name.Base64);
+  const path = keyPath(useCluster().Name, ranked.Name.Base64, ranked.Database);
   const name = <code>{displayBytes(ranked.Name)}</code>;
   const details = [
     type && typeLabel(type),

@@ -12,6 +12,7 @@ import { Boundary } from "../ui/Boundary";
 import { Empty } from "../ui/Empty";
 import { LoadMore } from "../ui/LoadMore";
 import { excerptOf } from "./binary";
+import { useDatabase } from "./database";
 import { AddElementDialog, ElementActions } from "./elementDialogs";
 import { DeleteKeyDialog, ExpiryDialog, type KeyListener, RenameKeyDialog } from "./keyDialogs";
 import { KeyHistory } from "./KeyHistory";
@@ -31,9 +32,9 @@ interface Props {
 }
 
 export function KeyDetails({ clusterName, name, onChange }: Props) {
-  const address = { ClusterName: clusterName, Key: btoa(name) };
+  const address = { ClusterName: clusterName, Database: useDatabase(), Key: btoa(name) };
   const showsHistory = useSearchParams()[0].has("history");
-  const path = keyPath(clusterName, address.Key);
+  const path = keyPath(clusterName, address.Key, address.Database);
   const heading = useRef<HTMLHeadingElement>(null);
   // On a narrow screen, this card is below the list.
   useEffect(() => {
@@ -79,7 +80,7 @@ function CurrentValue({ address, onChange }: { address: KeyAddress; onChange: Ke
   const key = query.data.pages.at(-1);
   if (!key)
     return (
-      <Empty icon={SearchXIcon} title="This key does not exist">
+      <Empty icon={SearchXIcon} title={`This key does not exist in database ${address.Database}`}>
         If it was deleted or has expired, its history can bring it back.
       </Empty>
     );

@@ -4,12 +4,14 @@ import { usePages } from "../api/queries";
 import { formatNumber, plural } from "../text/format";
 import { Empty } from "../ui/Empty";
 import { Notice } from "../ui/Notice";
+import { OtherDatabases } from "./database";
 import { KeyTree, type TreeActions } from "./KeyTree";
 import { toPattern } from "./pattern";
 import { ONCE } from "./requests";
 
 export interface Search {
   id: number;
+  database: number;
   text: string;
   type: string;
   /** The types of the keys that this page has created since, and undefined for deleted ones. */
@@ -32,6 +34,7 @@ export function KeyList({ clusterName, search, onNarrow, ...actions }: Props) {
     "ScanKeys",
     {
       ClusterName: clusterName,
+      Database: search.database,
       PatternBase64: btoa(toPattern(search.text)),
       Type: search.type || undefined,
       MaxResults: PAGE_KEYS,
@@ -63,17 +66,29 @@ export function KeyList({ clusterName, search, onNarrow, ...actions }: Props) {
   }
 
   const filtered = !!(search.text.trim() || search.type);
+  const others = <OtherDatabases keyCounts={data.pages[0]?.Databases ?? {}} />;
   if (keys.length === 0 && !hasNextPage)
     return (
-      <Empty icon={SearchIcon} title={filtered ? "No keys match" : "This cluster has no keys"}>
-        {filtered && "Words match anywhere in a name. In a pattern, * stands for any text."}
-      </Empty>
+      <>
+        {others}
+        <Empty
+          icon={SearchIcon}
+          title={
+            filtered
+              ? `No keys match in database ${search.database}`
+              : `Database ${search.database} has no keys`
+          }
+        >
+          {filtered && "Words match anywhere in a name. In a pattern, * stands for any text."}
+        </Empty>
+      </>
     );
   const total = data.pages[0]?.Total;
   const examined = data.pages.reduce((sum, page) => sum + page.Examined, 0);
   const share = total && filtered ? Math.min(99, Math.floor((100 * examined) / total)) : undefined;
   return (
     <>
+      {others}
       <div className="spread">
         <small role="status">
           {plural(keys.length, "key")}

@@ -8,11 +8,13 @@ import { Boundary } from "../ui/Boundary";
 import { Card } from "../ui/Card";
 import { Empty } from "../ui/Empty";
 import { AdministratorsOnly } from "./AdministratorsOnly";
+import { DatabaseSelect, useDatabase } from "./database";
 import { KeyDetails } from "./KeyDetails";
 import { KeyList, type Search } from "./KeyList";
 import { CreateKeyDialog, type KeyListener } from "./keyDialogs";
 import { KEY_TYPES } from "./keyTypes";
 import { prefixSearch } from "./pattern";
+import { keyQuery } from "./requests";
 import "./keys.css";
 
 export function KeysTab() {
@@ -26,15 +28,24 @@ export function KeysTab() {
 function KeyBrowser() {
   const cluster = useCluster();
   const [parameters, setParameters] = useSearchParams();
+  const database = useDatabase();
   const selected = keyIn(parameters);
   const [text, setText] = useState("");
-  const [search, setSearch] = useState<Search>({ id: 0, text: "", type: "", edits: new Map() });
+  const [search, setSearch] = useState<Search>({
+    id: 0,
+    database,
+    text: "",
+    type: "",
+    edits: new Map(),
+  });
+  if (search.database !== database)
+    setSearch({ ...search, id: search.id + 1, database, edits: new Map() });
 
   function start(change: Partial<Search>) {
     queryClient.removeQueries({ queryKey: ["ScanKeys"] });
     setSearch({ ...search, id: search.id + 1, text, edits: new Map(), ...change });
   }
-  const select = (name: string) => setParameters({ key: btoa(name) });
+  const select = (name: string) => setParameters(keyQuery(btoa(name), database));
   const onChange: KeyListener = (name, type) => {
     setSearch((last) => ({ ...last, edits: new Map(last.edits).set(name, type) }));
     if (type) select(name);
@@ -57,6 +68,7 @@ function KeyBrowser() {
             value={text}
             onChange={(event) => setText(event.target.value)}
           />
+          <DatabaseSelect />
           <Select
             label="Type"
             blank="All types"
@@ -86,7 +98,12 @@ function KeyBrowser() {
           </Empty>
         </Card>
       ) : (
-        <KeyDetails key={selected} clusterName={cluster.Name} name={selected} onChange={onChange} />
+        <KeyDetails
+          key={`${database} ${selected}`}
+          clusterName={cluster.Name}
+          name={selected}
+          onChange={onChange}
+        />
       )}
     </div>
   );

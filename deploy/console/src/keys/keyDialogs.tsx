@@ -5,6 +5,7 @@ import { Input, Select } from "../forms/fields";
 import { displayBytes } from "../text/bytes";
 import { excerptOf } from "./binary";
 import { BytesField, bytesOf } from "./BytesField";
+import { useDatabase } from "./database";
 import { ElementFields, elementOf, type Subject } from "./elementDialogs";
 import { KEY_TYPES } from "./keyTypes";
 import { editKey } from "./requests";
@@ -13,12 +14,13 @@ import { editKey } from "./requests";
 export type KeyListener = (name: string, type?: string) => void;
 
 export function CreateKeyDialog(props: { clusterName: string; onChange: KeyListener }) {
+  const Database = useDatabase();
   return (
     <ActionDialog
       label="Create key"
       done="Created the key"
       onSubmit={async (values) => {
-        const address = { ClusterName: props.clusterName, Key: bytesOf(values, "Key") };
+        const address = { ClusterName: props.clusterName, Database, Key: bytesOf(values, "Key") };
         await editKey(address, values.text("Type"), "create", {
           ...elementOf(values),
           TtlSeconds: values.number("TtlSeconds"),

@@ -6,8 +6,11 @@ import type { KeyAddress } from "./types";
 /** Options for data that is too costly to load again after each change. */
 export const ONCE = { ...ON_DEMAND, staleTime: "static" } as const;
 
-export const keyPath = (clusterName: string, base64: string) =>
-  `${clusterPath(clusterName)}/keys?${new URLSearchParams({ key: base64 }).toString()}`;
+export const keyPath = (clusterName: string, base64: string, database = 0) =>
+  `${clusterPath(clusterName)}/keys?${keyQuery(base64, database).toString()}`;
+
+export const keyQuery = (base64: string, database: number) =>
+  new URLSearchParams({ ...(database > 0 && { db: String(database) }), key: base64 });
 
 export const editKey = (address: KeyAddress, Type: string, Operation: string, rest: object = {}) =>
   perform("EditKey", { ...address, Type, Operation, ...rest });

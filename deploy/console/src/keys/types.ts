@@ -48,12 +48,18 @@ export interface PastValue {
 /** The members by which every request names a key. */
 export interface KeyAddress {
   ClusterName: string;
+  Database: number;
   Key: string;
 }
 
 declare module "../api/types" {
   interface Responses {
-    ScanKeys: { Keys: KeySummary[]; Examined: number; Total?: number };
+    ScanKeys: {
+      Keys: KeySummary[];
+      Examined: number;
+      Total?: number;
+      Databases: Record<string, number>;
+    };
     ReadKey: KeyPage;
     ReadValue: Excerpt;
     PlotSeries: SeriesPlot;

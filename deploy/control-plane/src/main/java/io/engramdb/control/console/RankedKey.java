@@ -10,7 +10,7 @@ record RankedKey(Excerpt name, long database, boolean openable, String shard, lo
   private static final int MAX_WHOLE_BYTES = 1024;
 
   static RankedKey of(Excerpt name, long database, String shard, long amount) {
-    boolean openable = database == 0 && name.length() <= MAX_WHOLE_BYTES;
+    boolean openable = name.length() <= MAX_WHOLE_BYTES;
     return new RankedKey(name, database, openable, shard, amount);
   }
 
