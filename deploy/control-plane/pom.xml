@@ -12,6 +12,11 @@
   <name>Engram control plane</name>
   <description>The MemoryDB API and the console's server</description>
 
+  <properties>
+    <nimbus.oidc.version>11.39</nimbus.oidc.version>
+    <nimbus.jose.version>10.10</nimbus.jose.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.engramdb</groupId>
@@ -32,6 +37,16 @@
       <groupId>io.javalin</groupId>
       <artifactId>javalin</artifactId>
       <version>${javalin.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>oauth2-oidc-sdk</artifactId>
+      <version>${nimbus.oidc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>${nimbus.jose.version}</version>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>

@@ -16,6 +16,8 @@ export const OPERATION_TIMEOUT_MS = 180_000;
 /** Drives the console by roles and labels, and records what must never happen. */
 export class Browser {
   findings = 0;
+  /** Where a step may send the browser, besides the console. */
+  otherOrigins = [];
 
   static async launch(url, screenshots, saveViews) {
     const executablePath = execSync("command -v chromium", { encoding: "utf8" }).trim();
@@ -37,7 +39,7 @@ export class Browser {
     Object.assign(this, { page, url, screenshots, saveViews, dialog: page.getByRole("dialog") });
     page.on("pageerror", (error) => this.#report("page error", [error.stack]));
     page.on("request", (request) => {
-      if (new URL(request.url()).origin !== url) this.#report("outside request", [request.url()]);
+      if (![url, ...this.otherOrigins].includes(new URL(request.url()).origin)) this.#report("outside request", [request.url()]);
     });
     page.on("console", (message) => {
       if (message.text().includes("Content Security Policy"))

@@ -59,7 +59,7 @@ export async function useReadOnlyKey(ui) {
   await ui.capture("credentials");
   await switchKey(ui, id, secret);
   await ui.open("/clusters/shop/keys");
-  await ui.see("Browsing data needs an administrator key");
+  await ui.see("Browsing data is for administrators");
   await ui.button("Delete cluster").press("Enter");
   await ui.see("read-only", ui.page.locator(".toaster"));
   assert.equal(await ui.dialog.count(), 0);

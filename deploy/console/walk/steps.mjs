@@ -8,6 +8,7 @@ import { detectPlantedFaults } from "./page-checks.mjs";
 import * as regions from "./regions.mjs";
 import * as resources from "./resources.mjs";
 import * as session from "./session.mjs";
+import * as sso from "./sso.mjs";
 
 /** Each step builds on the ones before it. */
 export const steps = [
@@ -37,4 +38,5 @@ export const steps = [
   lifecycle.uploadBadRdb,
   inspection.viewActivity,
   ...forms.steps,
+  ...sso.steps,
 ];

@@ -64,6 +64,21 @@ controlPlane:
   snsEndpoint: ""
   # A Secret with tls.crt and tls.key, for HTTPS.
   tlsSecret: ""
+  # Single sign-on for the console, with OpenID Connect. An issuer turns it on.
+  oidc:
+    issuer: ""
+    # Where browsers open the console, such as https://engram.example.com.
+    publicUrl: ""
+    clientId: ""
+    # A Secret with the key client-secret. A public client has none.
+    clientSecretName: ""
+    adminGroups: []
+    readOnlyGroups: []
+    groupsClaim: groups
+    nameClaim: email
+    scopes: []
+    # A ConfigMap with ca.crt, if the provider has a private certificate authority.
+    caConfigMap: ""
   # The volume for its state and for uploaded RDB files.
   storage: 10Gi
   storageClass: ""

@@ -12,7 +12,7 @@ export function AuditPage() {
   return (
     <Page title="Audit log" description="Who changed what, through the API or this console.">
       <Filtered
-        placeholder="Action, resource, access key or address"
+        placeholder="Action, resource, caller or address"
         choice={{
           label: "Outcome",
           options: [

@@ -16,7 +16,7 @@ interface Transfer {
   onProgress: (fraction: number) => void;
 }
 
-const TIMEOUT_MS = { query: 15_000, change: 120_000, upload: 0 };
+const TIMEOUT_MS = { query: 15_000, signOn: 60_000, change: 120_000, upload: 0 };
 
 let clockOffsetMs = 0;
 
@@ -67,6 +67,10 @@ export const perform = <T>(action: string, input: object) =>
 
 export const uploadRdb = (file: File, transfer: Transfer) =>
   post<{ Arn: string }>("uploads", file, TIMEOUT_MS.upload, transfer);
+
+/** Sends a request of single sign-on, which needs no session. */
+export const postJson = <T>(path: string, input: object) =>
+  post<T>(path, JSON.stringify(input), TIMEOUT_MS.signOn);
 
 export async function signIn(key: object) {
   storeSession(await post<Session>("login", JSON.stringify(key), TIMEOUT_MS.query));

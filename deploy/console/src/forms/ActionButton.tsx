@@ -3,7 +3,7 @@ import { useReadOnly } from "../api/session";
 import { toast } from "../ui/Toaster";
 
 export const READ_ONLY_REASON =
-  "Your access key is read-only. Sign in with an administrator key to make changes.";
+  "Your access is read-only. Sign in as an administrator to make changes.";
 
 export interface ActionButtonProps {
   label: string;

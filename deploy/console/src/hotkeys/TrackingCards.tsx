@@ -85,7 +85,7 @@ function Rankings({ run }: { run: Tracking }) {
   return (
     <div className="columns rankings">
       {readOnly ? (
-        <Notice tone="neutral">Key names are data, so only administrator keys see them.</Notice>
+        <Notice tone="neutral">Key names are data, so only administrators see them.</Notice>
       ) : (
         <>
           <HotKeys by="CPU time" keys={run.ByCpu} total={run.CpuMicros} format={formatMicros} />

@@ -8,8 +8,8 @@ export function AdministratorsOnly({ task, children }: { task: string; children:
   if (!useReadOnly()) return children;
   return (
     <Card>
-      <Empty icon={LockIcon} title={`${task} needs an administrator key`}>
-        A read-only access key shows settings and metrics, but not the data in a cluster.
+      <Empty icon={LockIcon} title={`${task} is for administrators`}>
+        Read-only access shows settings and metrics, but not the data in a cluster.
       </Empty>
     </Card>
   );

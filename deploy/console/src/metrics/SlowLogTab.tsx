@@ -33,7 +33,7 @@ export function SlowLogTab() {
       }
       description={
         readOnly
-          ? "Arguments contain data, so only administrator keys see them."
+          ? "Arguments contain data, so only administrators see them."
           : "The newest slow commands of all nodes."
       }
     >

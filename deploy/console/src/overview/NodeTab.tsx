@@ -36,7 +36,7 @@ export function NodeTab() {
       {member.Role !== "log-voter" && <UsageTiles cluster={cluster} node={node} />}
       <Card title="Recent log" description="Up to 500 lines, the newest last.">
         {readOnly ? (
-          <Empty icon={LockIcon} title="Reading logs needs an administrator key" />
+          <Empty icon={LockIcon} title="Reading logs is for administrators" />
         ) : (
           <Boundary>
             <NodeLog cluster={cluster.Name} node={node} />

@@ -35,7 +35,7 @@ export function QueryCard({ clusterName, index }: { clusterName: string; index: 
     <Card
       title={`Query ${displayBytes(index.Name)}`}
       description={
-        readOnly ? "A read-only access key sees a query’s plan, but no documents." : undefined
+        readOnly ? "Read-only access shows a query’s plan, but no documents." : undefined
       }
     >
       <form

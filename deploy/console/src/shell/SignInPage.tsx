@@ -3,6 +3,7 @@ import { Form } from "../forms/Form";
 import { Input } from "../forms/fields";
 import { Card } from "../ui/Card";
 import { Brand } from "./Brand";
+import { SignOnButton } from "./SingleSignOn";
 
 export function SignInPage() {
   return (
@@ -10,6 +11,7 @@ export function SignInPage() {
       <Brand />
       <Card>
         <h1>Sign in</h1>
+        <SignOnButton />
         <Form
           submit="Sign in"
           onSubmit={(values) => signIn(values.filled("AccessKeyId", "SecretAccessKey"))}

@@ -7,6 +7,11 @@
 {{- if and .Values.watchNamespaces (not (has .Release.Namespace .Values.watchNamespaces)) }}
 {{- fail "the control plane creates clusters in the release's namespace; add it to watchNamespaces" }}
 {{- end }}
+{{- /* helm upgrade --reuse-values from an earlier release has no such value. */}}
+{{- $oidc := ternary $plane.oidc dict (not (empty ($plane.oidc | default dict).issuer)) }}
+{{- if and $oidc (not (and $oidc.publicUrl $oidc.clientId (or $oidc.adminGroups $oidc.readOnlyGroups))) }}
+{{- fail "controlPlane.oidc needs publicUrl, clientId, and adminGroups or readOnlyGroups" }}
+{{- end }}
 {{- $userIds := include "engram.userIds" . }}
 {{- if and (eq $userIds "Platform") (not .Values.pod.userIds) }}
 {{- /* A control plane that already runs with the fixed ids keeps them, since they own its files. */}}
@@ -155,10 +160,23 @@ spec:
             {{- $flags := dict "cluster-image" (include "engram.image" .) "backup-store" $plane.backupStore }}
             {{- $flags = merge $flags (dict "store-secret" $plane.credentialsSecret "region" $plane.region) }}
             {{- $flags = merge $flags (dict "s3-endpoint" $plane.s3Endpoint "sns-endpoint" $plane.snsEndpoint) }}
+            {{- $flags = merge $flags (dict "oidc-issuer" $oidc.issuer "public-url" $oidc.publicUrl "oidc-client-id" $oidc.clientId) }}
+            {{- $flags = merge $flags (dict "oidc-groups-claim" $oidc.groupsClaim "oidc-name-claim" $oidc.nameClaim) }}
             {{- range $flag, $value := $flags }}
             {{- if $value }}
             - {{ include "engram.literal" (printf "--%s=%s" $flag $value) }}
             {{- end }}
+            {{- end }}
+            {{- range $flag, $values := dict "oidc-admin-group" $oidc.adminGroups "oidc-read-only-group" $oidc.readOnlyGroups "oidc-scope" $oidc.scopes }}
+            {{- range $values }}
+            - {{ include "engram.literal" (printf "--%s=%s" $flag .) }}
+            {{- end }}
+            {{- end }}
+            {{- if $oidc.clientSecretName }}
+            - --oidc-client-secret-file=/etc/engram/oidc-secret/client-secret
+            {{- end }}
+            {{- if $oidc.caConfigMap }}
+            - --oidc-ca=/etc/engram/oidc-ca/ca.crt
             {{- end }}
             {{- if $plane.nodeTypes }}
             - --node-types=/etc/engram/control/node-types.conf
@@ -195,10 +213,22 @@ spec:
             {{- if $plane.tlsSecret }}
             - {name: tls, mountPath: /etc/engram/tls}
             {{- end }}
+            {{- if $oidc.clientSecretName }}
+            - {name: oidc-secret, mountPath: /etc/engram/oidc-secret}
+            {{- end }}
+            {{- if $oidc.caConfigMap }}
+            - {name: oidc-ca, mountPath: /etc/engram/oidc-ca}
+            {{- end }}
       volumes:
         - {name: state, persistentVolumeClaim: {claimName: {{ $name }}}}
         - {name: config, configMap: {name: {{ $name }}}}
         - {name: tmp, emptyDir: {}}
+        {{- with $oidc.clientSecretName }}
+        - {name: oidc-secret, secret: {secretName: {{ quote . }}, defaultMode: {{ ternary "0440" "0444" (eq $userIds "Fixed") }}}}
+        {{- end }}
+        {{- with $oidc.caConfigMap }}
+        - {name: oidc-ca, configMap: {name: {{ quote . }}}}
+        {{- end }}
         {{- with $plane.tlsSecret }}
         - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: {{ ternary "0440" "0444" (eq $userIds "Fixed") }}}}
         {{- end }}

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Audits the requests of callers that have no access, such as those with a wrong secret. Anybody
@@ -25,13 +26,22 @@ public final class RefusedCallers {
   static final int MAX_WITH_EXISTING_KEY = 15;
   static final int MAX_WITH_UNKNOWN_KEY = 5;
 
+  // Single sign-on has these limits for each cause, so that no cause can hide another.
+  static final int MAX_SSO_ADDRESSES = 2;
+  static final int MAX_SSO_PERSONS = 50;
+
   /** Any other text may be a secret in the wrong field. */
   private static final Pattern KEY_ID = Pattern.compile("[A-Z0-9]{20}");
 
   private static final Attempt OTHERS =
-      new Attempt(new Caller("", Role.LOGIN, "", "merged"), false, "(other)", "TooManyRefusals");
+      Attempt.merged("(other)", "TooManyRefusals");
 
-  private record Attempt(Caller caller, boolean keyExists, String action, String errorType) {}
+  /** Attempts of one group share a limit. */
+  private record Attempt(Caller caller, String group, String action, String errorType) {
+    static Attempt merged(String action, String errorType) {
+      return new Attempt(new Caller("", Role.LOGIN, "", "merged"), "", action, errorType);
+    }
+  }
 
   private final ActionDispatcher api;
   private final Predicate<String> keyExists;
@@ -48,30 +58,44 @@ public final class RefusedCallers {
   /** Records a refusal. The key id is only what the caller claims. */
   public synchronized void record(
       String keyId, String address, String via, String action, String errorType) {
+    boolean exists = keyExists.test(keyId);
+    String shownId = exists || KEY_ID.matcher(keyId).matches() ? keyId : "(unknown)";
+    Caller caller = new Caller(shownId, Role.LOGIN, address, via);
+    add(
+        new Attempt(caller, exists ? "existing key" : "unknown key", action, errorType),
+        exists ? MAX_WITH_EXISTING_KEY : MAX_WITH_UNKNOWN_KEY,
+        OTHERS);
+  }
+
+  /**
+   * Records a refused single sign-on, and returns whether it got an entry of its own.
+   *
+   * @param person null unless the provider has identified the caller
+   */
+  public synchronized boolean recordSingleSignOn(
+      @Nullable String person, String address, String cause) {
+    Caller caller = new Caller(person == null ? "(unknown)" : person, Role.LOGIN, address, "console");
+    return add(
+        new Attempt(caller, cause, "SingleSignOn", cause),
+        person == null ? MAX_SSO_ADDRESSES : MAX_SSO_PERSONS,
+        Attempt.merged("SingleSignOn", cause));
+  }
+
+  private boolean add(Attempt attempt, int limit, Attempt overflow) {
     endPeriodIfDue();
     if (repeats.isEmpty()) {
       periodStart = clock.instant();
     }
-    boolean exists = keyExists.test(keyId);
-    String shownId = exists || KEY_ID.matcher(keyId).matches() ? keyId : "(unknown)";
-    Attempt attempt =
-        new Attempt(new Caller(shownId, Role.LOGIN, address, via), exists, action, errorType);
-    if (repeats.containsKey(attempt)) {
-      repeats.merge(attempt, 1L, Long::sum);
-    } else if (hasRoom(exists)) {
-      api.audit(attempt.caller(), action, "", errorType);
-      repeats.put(attempt, 0L);
-    } else {
-      repeats.merge(OTHERS, 1L, Long::sum);
-    }
-  }
-
-  private boolean hasRoom(boolean exists) {
+    boolean known = repeats.containsKey(attempt);
     long listed =
-        repeats.keySet().stream()
-            .filter(each -> each.keyExists() == exists && !each.equals(OTHERS))
-            .count();
-    return listed < (exists ? MAX_WITH_EXISTING_KEY : MAX_WITH_UNKNOWN_KEY);
+        repeats.keySet().stream().filter(each -> each.group().equals(attempt.group())).count();
+    if (known || listed >= limit) {
+      repeats.merge(known ? attempt : overflow, 1L, Long::sum);
+      return false;
+    }
+    api.audit(attempt.caller(), attempt.action(), "", attempt.errorType());
+    repeats.put(attempt, 0L);
+    return true;
   }
 
   public synchronized void endPeriodIfDue() {

@@ -7,6 +7,7 @@ import io.engramdb.control.PlaneSettings;
 import io.engramdb.control.http.HttpServer;
 import io.engramdb.control.http.ServerCertificate;
 import io.engramdb.control.platform.kubernetes.KubernetesSettings;
+import io.engramdb.control.sso.SsoSettings;
 import io.engramdb.snapshot.objects.DurableFiles;
 import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
@@ -98,6 +99,8 @@ final class ServeCommand implements Callable<Integer> {
 
   @CommandLine.Mixin ProvisionerOptions provisioner = new ProvisionerOptions();
 
+  @CommandLine.Mixin SsoOptions singleSignOn = new SsoOptions();
+
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
@@ -107,6 +110,7 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     PlaneSettings settings = settings();
+    SsoSettings sso = singleSignOn.settings(System.getenv());
     ServerCertificate tls =
         certificate == null || key == null ? null : new ServerCertificate(certificate, key);
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
@@ -117,7 +121,7 @@ final class ServeCommand implements Callable<Integer> {
       DurableFiles.syncPath(file);
     }
     ControlPlane plane = ControlPlane.open(settings, Clock.systemUTC());
-    HttpServer server = new HttpServer(plane, new HttpServer.Listener(bind, port, tls));
+    HttpServer server = new HttpServer(plane, new HttpServer.Listener(bind, port, tls), sso);
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
@@ -128,6 +132,11 @@ final class ServeCommand implements Callable<Integer> {
     if (tls == null && !new InetSocketAddress(bind, port).getAddress().isLoopbackAddress()) {
       System.err.println(
           "engram: warning: without --tls-cert, passwords and keys cross the network unencrypted");
+    }
+    if (sso != null) {
+      System.out.printf(
+          "Single sign-on: register the redirect URI %s with %s%n%n",
+          sso.redirectUri(), sso.issuer());
     }
     printUsage(server.url(), settings.credentialsFile());
     printConnecting(settings);

@@ -3,6 +3,7 @@ package io.engramdb.control.console;
 import io.engramdb.control.api.ApiException;
 import io.javalin.http.Context;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps other sites from using or framing the console, and the console from contacting them. */
 final class BrowserPolicy {
@@ -25,17 +26,18 @@ final class BrowserPolicy {
     HEADERS.forEach(context::header);
   }
 
-  static void requireSameOrigin(Context context) {
-    if (context.header(TOKEN_HEADER) == null || !isSameOrigin(context)) {
+  /** With a public origin, a reverse proxy need not pass the header Host. */
+  static void requireSameOrigin(Context context, @Nullable String publicOrigin) {
+    if (context.header(TOKEN_HEADER) == null || !isSameOrigin(context, publicOrigin)) {
       throw ApiException.denied("Only the console's own pages may send this request.");
     }
   }
 
-  private static boolean isSameOrigin(Context context) {
+  private static boolean isSameOrigin(Context context, @Nullable String publicOrigin) {
     String site = context.header("Sec-Fetch-Site");
     String origin = context.header("Origin");
     // The scheme is not compared, because a proxy may terminate TLS.
     return (site == null || site.equals("same-origin"))
-        && (origin == null || origin.replaceFirst("^https?://", "").equals(context.header("Host")));
+        && (origin == null || origin.equals(publicOrigin) || origin.replaceFirst("^https?://", "").equals(context.header("Host")));
   }
 }

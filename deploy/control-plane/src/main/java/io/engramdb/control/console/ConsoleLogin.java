@@ -7,12 +7,13 @@ import io.engramdb.control.api.Role;
 import io.engramdb.control.audit.RefusedCallers;
 import io.engramdb.control.auth.AccessKeys;
 import io.engramdb.control.http.RequestBodies;
+import io.engramdb.control.sso.Person;
 import io.javalin.http.Context;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
-/** Exchanges an access key for a session, and identifies the caller of later requests. */
+/** Opens a session for an access key or a person, and identifies the caller of later requests. */
 final class ConsoleLogin {
   record SignedIn(String accessKeyId, Role role, String token) {}
 
@@ -40,9 +41,18 @@ final class ConsoleLogin {
       throw refuse(context, id, "This access key can only log in to clusters.");
     }
     api.audit(caller(context, id, role), "SignIn", "", "ok");
-    Sessions.Session session = sessions.open(id);
+    return signedIn(context, sessions.open(id), role);
+  }
+
+  SignedIn signIn(Context context, Person person) {
+    Map<String, Object> details = Map.of("Subject", person.subject(), "Role", person.role());
+    api.audit(caller(context, person.name(), person.role()), "SingleSignOn", "", details, "ok");
+    return signedIn(context, sessions.open(person.name(), person.role()), person.role());
+  }
+
+  private static SignedIn signedIn(Context context, Sessions.Session session, Role role) {
     setCookie(context, session.cookie(), Sessions.LIFETIME);
-    return new SignedIn(id, role, session.token());
+    return new SignedIn(session.accessKeyId(), role, session.token());
   }
 
   private ApiException refuse(Context context, String id, String message) {
@@ -59,7 +69,11 @@ final class ConsoleLogin {
 
   /** Looks the key up on every request, so that its deletion or expiry ends the session. */
   Caller authenticate(Context context) {
-    String id = session(context).accessKeyId();
+    Sessions.Session session = session(context);
+    String id = session.accessKeyId();
+    if (session.ssoRole() != null) {
+      return caller(context, id, session.ssoRole());
+    }
     Role role =
         accessKeys
             .role(id)

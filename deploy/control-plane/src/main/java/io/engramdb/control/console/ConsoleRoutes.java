@@ -8,11 +8,14 @@ import io.engramdb.control.api.Json;
 import io.engramdb.control.api.Role;
 import io.engramdb.control.http.RequestBodies;
 import io.engramdb.control.snapshot.Uploads;
+import io.engramdb.control.sso.SingleSignOn;
+import io.engramdb.control.sso.SsoSettings;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import java.io.IOException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The console's HTTP routes. Changes of resources go through the same dispatcher as the signed API.
@@ -23,8 +26,10 @@ public final class ConsoleRoutes {
   private final ConsoleLogin login;
   private final NodeQueries queries;
   private final DataActions data;
+  private final @Nullable SsoRoutes ssoRoutes;
+  private final @Nullable String publicOrigin;
 
-  public ConsoleRoutes(ControlPlane plane) {
+  public ConsoleRoutes(ControlPlane plane, @Nullable SsoSettings sso) {
     api = plane.api();
     uploads = plane.uploads();
     login =
@@ -32,6 +37,11 @@ public final class ConsoleRoutes {
             plane.accessKeys(), api, new Sessions(plane.clock()), plane.refusedCallers());
     queries = new NodeQueries(plane.locator());
     data = new DataActions(api, plane.locator());
+    publicOrigin = sso == null ? null : sso.publicOrigin();
+    ssoRoutes =
+        sso == null
+            ? null
+            : new SsoRoutes(new SingleSignOn(sso, plane.clock()), login, plane.refusedCallers());
   }
 
   public void register(RoutesConfig routes) {
@@ -42,15 +52,23 @@ public final class ConsoleRoutes {
     routes.post("/console/logout", endpoint(login::signOut));
     routes.post("/console/api/{action}", endpoint(this::call));
     routes.post("/console/uploads", endpoint(this::upload));
+    routes.post("/console/login-options", endpoint(_ -> loginOptions()));
+    if (ssoRoutes != null) {
+      ssoRoutes.register(routes, this::endpoint);
+    }
   }
 
-  private interface Endpoint {
+  private Object loginOptions() {
+    return publicOrigin == null ? Map.of() : Map.of("SsoUrl", publicOrigin + SsoSettings.PAGE);
+  }
+
+  interface Endpoint {
     Object answer(Context context) throws IOException;
   }
 
-  private static Handler endpoint(Endpoint endpoint) {
+  private Handler endpoint(Endpoint endpoint) {
     return context -> {
-      BrowserPolicy.requireSameOrigin(context);
+      BrowserPolicy.requireSameOrigin(context, publicOrigin);
       byte[] answer = Json.MAPPER.writeValueAsBytes(endpoint.answer(context));
       context.contentType("application/json").result(answer);
     };
@@ -82,7 +100,7 @@ public final class ConsoleRoutes {
 
   private String store(Caller caller, Context context) {
     if (caller.role() != Role.ADMINISTRATOR) {
-      throw ApiException.denied("A read-only access key cannot upload files.");
+      throw ApiException.denied("A read-only caller cannot upload files.");
     }
     try {
       return uploads.save(context.req().getInputStream());

@@ -120,7 +120,7 @@ final class DataActions {
 
   private static void requireAdministrator(Caller caller) {
     if (caller.role() != Role.ADMINISTRATOR) {
-      throw ApiException.denied("A read-only access key cannot read or change a cluster's data.");
+      throw ApiException.denied("A read-only caller cannot read or change a cluster's data.");
     }
   }
 

@@ -66,7 +66,7 @@ final class NodeQueries {
   private static Query readingData(Query query) {
     return (nodes, request, mayReadData) -> {
       if (!mayReadData) {
-        throw ApiException.denied("A read-only access key cannot read a cluster's data.");
+        throw ApiException.denied("A read-only caller cannot read a cluster's data.");
       }
       return query.run(nodes, request, mayReadData);
     };

@@ -2,6 +2,7 @@ package io.engramdb.control.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.engramdb.control.api.Role;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -22,8 +23,11 @@ final class Sessions {
   /**
    * A request needs both secrets. Scripts cannot read the cookie, and servers on other ports of the
    * host, which receive the cookie too, never see the token.
+   *
+   * @param accessKeyId for single sign-on, the person's name
+   * @param ssoRole the role of that person; null for an access key
    */
-  record Session(String cookie, String token, String accessKeyId, Instant expiry) {}
+  record Session(String cookie, String token, String accessKeyId, @Nullable Role ssoRole, Instant expiry) {}
 
   private final InstantSource clock;
   private final SecureRandom random = new SecureRandom();
@@ -33,15 +37,19 @@ final class Sessions {
     this.clock = clock;
   }
 
-  /** Opens a session. If the key has too many, its oldest one ends. */
-  synchronized Session open(String accessKeyId) {
+  Session open(String accessKeyId) {
+    return open(accessKeyId, null);
+  }
+
+  /** Opens a session. If the key or person has too many, the oldest one ends. */
+  synchronized Session open(String accessKeyId, @Nullable Role ssoRole) {
     byCookie.values().removeIf(this::isExpired);
     List<Session> existing =
         byCookie.values().stream().filter(each -> each.accessKeyId().equals(accessKeyId)).toList();
     if (existing.size() >= MAX_PER_ACCESS_KEY) {
       close(existing.getFirst());
     }
-    Session session = new Session(secret(), secret(), accessKeyId, clock.instant().plus(LIFETIME));
+    Session session = new Session(secret(), secret(), accessKeyId, ssoRole, clock.instant().plus(LIFETIME));
     byCookie.put(session.cookie(), session);
     return session;
   }

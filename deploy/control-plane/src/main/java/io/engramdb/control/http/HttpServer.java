@@ -6,6 +6,7 @@ import io.engramdb.control.ControlPlane;
 import io.engramdb.control.api.ApiException;
 import io.engramdb.control.auth.SignatureVerifier;
 import io.engramdb.control.console.ConsoleRoutes;
+import io.engramdb.control.sso.SsoSettings;
 import io.engramdb.txlog.wire.OpenFiles;
 import io.javalin.Javalin;
 import io.javalin.http.Context;
@@ -35,6 +36,11 @@ public final class HttpServer implements AutoCloseable {
   private final Javalin javalin;
 
   public HttpServer(ControlPlane plane, Listener listener) throws IOException {
+    this(plane, listener, null);
+  }
+
+  public HttpServer(ControlPlane plane, Listener listener, @Nullable SsoSettings sso)
+      throws IOException {
     this.listener = listener;
     javalin =
         Javalin.create(
@@ -48,7 +54,7 @@ public final class HttpServer implements AutoCloseable {
                       plane.api(),
                       new SignatureVerifier(plane.accessKeys(), plane.clock()),
                       plane.refusedCallers()));
-              new ConsoleRoutes(plane).register(config.routes);
+              new ConsoleRoutes(plane, sso).register(config.routes);
               ServerCertificate tls = listener.tls();
               config.routes.get(
                   "/metrics", context -> context.result(tls == null ? "" : tls.metrics()));

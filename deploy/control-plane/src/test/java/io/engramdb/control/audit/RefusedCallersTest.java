@@ -54,6 +54,27 @@ class RefusedCallersTest {
     }
   }
 
+  @Test
+  void refusedSignOnsAreMergedByCause(@TempDir Path directory) throws IOException {
+    try (Store store = Store.open(directory.resolve("control.db"))) {
+      AuditLog log = new AuditLog(store, Clock.systemUTC());
+      ActionDispatcher api = new ActionDispatcher(log, () -> {});
+      log.register(api);
+      RefusedCallers refused = new RefusedCallers(api, KEY::equals, () -> Instant.EPOCH);
+      for (int i = 0; i < 1000; i++) {
+        refused.recordSingleSignOn(null, "address-" + i, "WrongState");
+        refused.recordSingleSignOn("sso:guest", "127.0.0.1", "NoMatchingGroup");
+      }
+      refused.recordSingleSignOn(null, "127.0.0.1", "WrongNonce");
+      refused.endPeriod();
+      JsonNode entries = entries(api);
+      assertEquals(
+          "WrongState NoMatchingGroup WrongNonce WrongState NoMatchingGroup WrongState",
+          String.join(" ", entries.findValuesAsText("Outcome")));
+      assertEquals(List.of("998", "999"), entries.findValuesAsText("Repeats"));
+    }
+  }
+
   private static JsonNode entries(ActionDispatcher api) {
     Caller reader = new Caller(KEY, Role.ADMINISTRATOR, "127.0.0.1", "api");
     return api.call(reader, "DescribeAuditLog", "{}".getBytes(UTF_8)).path("Entries");

@@ -23,7 +23,11 @@ final class ConsoleClient {
   private final Map<String, String> headers = new HashMap<>();
 
   ConsoleClient(TestPlane plane) {
-    this(plane.url(), Map.of("Origin", plane.url(), BrowserPolicy.TOKEN_HEADER, "none"));
+    this(plane.url());
+  }
+
+  ConsoleClient(String url) {
+    this(url, Map.of("Origin", url, BrowserPolicy.TOKEN_HEADER, "none"));
   }
 
   private ConsoleClient(String url, Map<String, String> headers) {
@@ -43,7 +47,10 @@ final class ConsoleClient {
   }
 
   ConsoleClient signedIn(String id, String secret) throws Exception {
-    HttpResponse<String> response = login(id, secret);
+    return inSession(login(id, secret));
+  }
+
+  ConsoleClient inSession(HttpResponse<String> response) throws IOException {
     return with(BrowserPolicy.TOKEN_HEADER, json(response).path("Token").asText())
         .with("Cookie", response.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0]);
   }
@@ -77,7 +84,7 @@ final class ConsoleClient {
     return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  private static JsonNode json(HttpResponse<String> response) throws IOException {
+  static JsonNode json(HttpResponse<String> response) throws IOException {
     assertEquals(200, response.statusCode(), response.body());
     return Json.MAPPER.readTree(response.body());
   }

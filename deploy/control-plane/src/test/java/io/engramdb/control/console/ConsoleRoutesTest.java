@@ -67,6 +67,12 @@ class ConsoleRoutesTest {
   }
 
   @Test
+  void singleSignOnIsOffByDefault() throws Exception {
+    assertEquals("{}", anonymous.post("login-options", "{}").body());
+    assertEquals(404, anonymous.post("sso/start", "{}").statusCode());
+  }
+
+  @Test
   void requestsNeedBothTheCookieAndTheToken() throws Exception {
     for (ConsoleClient client :
         List.of(

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.engramdb.control.ServeProcess;
 import io.engramdb.it.harness.Settings;
+import io.engramdb.testing.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,11 +27,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ConsoleWalkIT {
   private static final int WALK_MINUTES = 25;
+  private static final String CLIENT_SECRET = "a secret: with % and +";
+
+  // walk/provider.mjs listens on both, for one step.
+  private final String issuer = "http://127.0.0.1:" + FreePorts.consecutive(1);
+  private final String publicUrl = "http://127.0.0.1:" + FreePorts.consecutive(1);
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void managesClustersFromCreationToRestore(@TempDir Path directory) throws Exception {
-    try (ServeProcess serve = ServeProcess.start(directory)) {
+  void managesClustersFromCreationToRestore(@TempDir Path directory, @TempDir Path secrets) throws Exception {
+    String[] flags = {
+      "--oidc-issuer=" + issuer,
+      "--public-url=" + publicUrl,
+      "--oidc-client-id=engram",
+      "--oidc-client-secret-file=" + Files.writeString(secrets.resolve("client"), CLIENT_SECRET),
+      "--oidc-admin-group=db-admins",
+      "--oidc-read-only-group=staff"
+    };
+    try (ServeProcess serve = ServeProcess.start(directory, flags)) {
       Process walk = startWalk(serve);
       CompletableFuture.delayedExecutor(WALK_MINUTES, TimeUnit.MINUTES).execute(walk::destroy);
       try {
@@ -41,7 +56,7 @@ class ConsoleWalkIT {
     }
   }
 
-  private static Process startWalk(ServeProcess serve) throws IOException {
+  private Process startWalk(ServeProcess serve) throws IOException {
     String screenshots = System.getProperty("walk.screenshots");
     ProcessBuilder builder =
         new ProcessBuilder("node", "walk/main.mjs")
@@ -52,6 +67,9 @@ class ConsoleWalkIT {
     environment.put("SERVE_DIRECTORY", serve.directory().toString());
     environment.put("ACCESS_KEY_ID", serve.keyId());
     environment.put("SECRET_ACCESS_KEY", serve.secret());
+    environment.put("SSO_ISSUER", issuer);
+    environment.put("SSO_PUBLIC_URL", publicUrl);
+    environment.put("SSO_CLIENT_SECRET", CLIENT_SECRET);
     environment.put("PARTS", System.getProperty("walk", ""));
     environment.put("SAVE_VIEWS", Boolean.toString(screenshots != null));
     environment.put(

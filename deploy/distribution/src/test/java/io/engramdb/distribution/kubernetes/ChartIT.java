@@ -1,12 +1,15 @@
 package io.engramdb.distribution.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.distribution.kubernetes.harness.Kubernetes;
 import io.engramdb.it.harness.Command;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;
@@ -65,6 +68,39 @@ class ChartIT {
     assertEquals(
         "engram-operator",
         variable(pods(render("--set=rbac.create=false")), "ENGRAM_OPERATOR_LEASE"));
+  }
+
+  @Test
+  void singleSignOnBecomesFlagsAndVolumes() {
+    assertFalse(render().contains("oidc"));
+    assertFalse(render("--set=controlPlane.oidc=null").contains("oidc"));
+    String values =
+        """
+        --set-json=controlPlane.oidc={"issuer": "https://id.example.com", "clientId": "engram",\
+         "publicUrl": "https://engram.example.com", "adminGroups": ["cn=a, dc=b", "$(HOME)"],\
+         "clientSecretName": "client", "caConfigMap": "authority"}\
+        """;
+    PodSpec pod = pods(render(values)).getFirst();
+    assertEquals(
+        List.of(
+            "--oidc-client-id=engram",
+            "--oidc-groups-claim=groups",
+            "--oidc-issuer=https://id.example.com",
+            "--oidc-name-claim=email",
+            "--public-url=https://engram.example.com",
+            "--oidc-admin-group=cn=a, dc=b",
+            "--oidc-admin-group=$$(HOME)",
+            "--oidc-client-secret-file=/etc/engram/oidc-secret/client-secret",
+            "--oidc-ca=/etc/engram/oidc-ca/ca.crt"),
+        pod.getContainers().getFirst().getArgs().stream()
+            .filter(argument -> argument.matches("--(oidc|public).*"))
+            .toList());
+    assertEquals(
+        pod.getVolumes().stream().map(Volume::getName).sorted().toList(),
+        pod.getContainers().getFirst().getVolumeMounts().stream()
+            .map(VolumeMount::getName)
+            .sorted()
+            .toList());
   }
 
   private static String render(String... arguments) {
