@@ -13,8 +13,7 @@
   <description>The MemoryDB API and the console's server</description>
 
   <properties>
-    <nimbus.oidc.version>11.39</nimbus.oidc.version>
-    <nimbus.jose.version>10.10</nimbus.jose.version>
+    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
   </properties>
 
   <dependencies>
@@ -41,12 +40,12 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>oauth2-oidc-sdk</artifactId>
-      <version>${nimbus.oidc.version}</version>
+      <version>${oauth2-oidc-sdk.version}</version>
     </dependency>
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
-      <version>${nimbus.jose.version}</version>
+      <version>${nimbus-jose-jwt.version}</version>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>

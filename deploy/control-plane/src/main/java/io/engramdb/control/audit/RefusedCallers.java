@@ -33,8 +33,7 @@ public final class RefusedCallers {
   /** Any other text may be a secret in the wrong field. */
   private static final Pattern KEY_ID = Pattern.compile("[A-Z0-9]{20}");
 
-  private static final Attempt OTHERS =
-      Attempt.merged("(other)", "TooManyRefusals");
+  private static final Attempt OTHERS = Attempt.merged("(other)", "TooManyRefusals");
 
   /** Attempts of one group share a limit. */
   private record Attempt(Caller caller, String group, String action, String errorType) {
@@ -74,7 +73,8 @@ public final class RefusedCallers {
    */
   public synchronized boolean recordSingleSignOn(
       @Nullable String person, String address, String cause) {
-    Caller caller = new Caller(person == null ? "(unknown)" : person, Role.LOGIN, address, "console");
+    Caller caller =
+        new Caller(person == null ? "(unknown)" : person, Role.LOGIN, address, "console");
     return add(
         new Attempt(caller, cause, "SingleSignOn", cause),
         person == null ? MAX_SSO_ADDRESSES : MAX_SSO_PERSONS,

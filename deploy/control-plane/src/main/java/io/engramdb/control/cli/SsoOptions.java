@@ -102,7 +102,9 @@ final class SsoOptions {
       return null;
     }
     check(
-        SsoSettings.isProtected(issuer) && issuer.getQuery() == null && issuer.getFragment() == null,
+        SsoSettings.isProtected(issuer)
+            && issuer.getQuery() == null
+            && issuer.getFragment() == null,
         "--oidc-issuer is an HTTPS URL without a query. HTTP is accepted only on loopback");
     if (clientId == null || clientId.isBlank() || publicUrl == null) {
       throw wrongUse("--oidc-issuer needs --oidc-client-id and --public-url");
@@ -158,7 +160,8 @@ final class SsoOptions {
     } catch (IOException e) {
       throw new IOException("--oidc-client-secret-file cannot be read", e);
     }
-    String secret = new String(bytes, StandardCharsets.UTF_8).strip();
+    // Editors on Windows may write a byte order mark.
+    String secret = new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", "").strip();
     if (secret.isEmpty() || bytes.length > MAX_SECRET_BYTES) {
       throw new IOException("--oidc-client-secret-file is empty or larger than 8 KiB");
     }

@@ -38,6 +38,8 @@ final class BrowserPolicy {
     String origin = context.header("Origin");
     // The scheme is not compared, because a proxy may terminate TLS.
     return (site == null || site.equals("same-origin"))
-        && (origin == null || origin.equals(publicOrigin) || origin.replaceFirst("^https?://", "").equals(context.header("Host")));
+        && (origin == null
+            || origin.equals(publicOrigin)
+            || origin.replaceFirst("^https?://", "").equals(context.header("Host")));
   }
 }

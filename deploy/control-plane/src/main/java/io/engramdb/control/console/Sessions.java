@@ -27,7 +27,8 @@ final class Sessions {
    * @param accessKeyId for single sign-on, the person's name
    * @param ssoRole the role of that person; null for an access key
    */
-  record Session(String cookie, String token, String accessKeyId, @Nullable Role ssoRole, Instant expiry) {}
+  record Session(
+      String cookie, String token, String accessKeyId, @Nullable Role ssoRole, Instant expiry) {}
 
   private final InstantSource clock;
   private final SecureRandom random = new SecureRandom();
@@ -49,7 +50,8 @@ final class Sessions {
     if (existing.size() >= MAX_PER_ACCESS_KEY) {
       close(existing.getFirst());
     }
-    Session session = new Session(secret(), secret(), accessKeyId, ssoRole, clock.instant().plus(LIFETIME));
+    Session session =
+        new Session(secret(), secret(), accessKeyId, ssoRole, clock.instant().plus(LIFETIME));
     byCookie.put(session.cookie(), session);
     return session;
   }

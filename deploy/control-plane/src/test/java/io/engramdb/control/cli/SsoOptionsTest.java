@@ -44,22 +44,31 @@ class SsoOptionsTest {
     Path file = Files.writeString(directory.resolve("secret"), "first\n");
     SsoSettings.ClientSecret secret = secret(FLAGS + " --oidc-client-secret-file=" + file);
     assertEquals("first", secret.read());
-    Files.writeString(file, "second");
+    Files.writeString(file, "\uFEFFsecond\r\n");
     assertEquals("second", secret.read());
   }
 
   @Test
   void wrongFlagsAreRefused() {
     Map.of(
-            "--oidc-admin-group=a", "needs --oidc-issuer",
-            FLAGS.replace("https://id", "http://id"), "HTTP is accepted only on loopback",
-            FLAGS.replace(" --oidc-client-id=engram", ""), "needs --oidc-client-id",
-            FLAGS.replace(" --oidc-admin-group=cn=a,dc=b", ""), "needs --oidc-admin-group",
-            FLAGS + " --oidc-read-only-group=", "must not be empty",
-            FLAGS.replace(":443/", "/engram"), "--public-url has no path",
-            FLAGS + " --oidc-client-secret-file=/none", "cannot be read",
-            FLAGS + " --oidc-client-secret-file=/dev/null", "is empty",
-            FLAGS + " --oidc-ca=/dev/null", "--oidc-ca")
+            "--oidc-admin-group=a",
+            "needs --oidc-issuer",
+            FLAGS.replace("https://id", "http://id"),
+            "HTTP is accepted only on loopback",
+            FLAGS.replace(" --oidc-client-id=engram", ""),
+            "needs --oidc-client-id",
+            FLAGS.replace(" --oidc-admin-group=cn=a,dc=b", ""),
+            "needs --oidc-admin-group",
+            FLAGS + " --oidc-read-only-group=",
+            "must not be empty",
+            FLAGS.replace(":443/", "/engram"),
+            "--public-url has no path",
+            FLAGS + " --oidc-client-secret-file=/none",
+            "cannot be read",
+            FLAGS + " --oidc-client-secret-file=/dev/null",
+            "is empty",
+            FLAGS + " --oidc-ca=/dev/null",
+            "--oidc-ca")
         .forEach(
             (flags, cause) -> {
               Exception refusal =

@@ -35,7 +35,8 @@ class ConsoleWalkIT {
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void managesClustersFromCreationToRestore(@TempDir Path directory, @TempDir Path secrets) throws Exception {
+  void managesClustersFromCreationToRestore(@TempDir Path directory, @TempDir Path secrets)
+      throws Exception {
     String[] flags = {
       "--oidc-issuer=" + issuer,
       "--public-url=" + publicUrl,

@@ -219,7 +219,8 @@ class SingleSignOnTest {
   }
 
   private void awaitStartFailure(String text) {
-    Await.until(text, Duration.ofMinutes(1), () -> browser.post("sso/start", "").body().contains(text));
+    Await.until(
+        text, Duration.ofMinutes(1), () -> browser.post("sso/start", "").body().contains(text));
   }
 
   private String valid(JWTClaimsSet.Builder claims) throws JOSEException {
@@ -270,7 +271,8 @@ class SingleSignOnTest {
   }
 
   private static void assertRefused(String cause, HttpResponse<String> response) throws Exception {
-    assertEquals(cause, Json.MAPPER.readTree(response.body()).path("__type").asText(), response.body());
+    assertEquals(
+        cause, Json.MAPPER.readTree(response.body()).path("__type").asText(), response.body());
     assertTrue(response.headers().firstValue("Set-Cookie").isEmpty());
     JsonNode log = plane.call("DescribeAuditLog", "{Succeeded: false}");
     assertTrue(log.findValuesAsText("Outcome").contains(cause), log::toString);

@@ -80,7 +80,8 @@ final class StubProvider implements AutoCloseable {
               lastTokenRequest =
                   exchange.getRequestHeaders().getFirst("Authorization")
                       + " "
-                      + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                      + new String(
+                          exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
               yield tokenResponse;
             }
             case "/keys" -> {
