@@ -122,7 +122,7 @@ public final class ActionDispatcher {
     try {
       if (caller.role() != Role.ADMINISTRATOR) {
         throw ApiException.denied(
-            "Access key %s is read-only and cannot call %s.".formatted(caller.accessKeyId(), name));
+            "The caller %s is read-only and cannot call %s.".formatted(caller.accessKeyId(), name));
       }
       Object response = auditor.commit(caller, name, request, action.prepare(caller, request));
       afterWrite.run();

@@ -93,7 +93,7 @@ public final class DiagnosisActions {
 
   private Log log(Caller caller, OneNode request) {
     if (caller.role() != Role.ADMINISTRATOR) {
-      throw ApiException.denied("A log may contain data, so a read-only key cannot read it.");
+      throw ApiException.denied("A log may contain data, so a read-only caller cannot read it.");
     }
     Cluster cluster = resources.runningCluster(request.clusterName());
     Topology.Member member = handles.member(cluster, request.nodeName());
