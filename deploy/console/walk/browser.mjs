@@ -39,7 +39,8 @@ export class Browser {
     Object.assign(this, { page, url, screenshots, saveViews, dialog: page.getByRole("dialog") });
     page.on("pageerror", (error) => this.#report("page error", [error.stack]));
     page.on("request", (request) => {
-      if (![url, ...this.otherOrigins].includes(new URL(request.url()).origin)) this.#report("outside request", [request.url()]);
+      if (![url, ...this.otherOrigins].includes(new URL(request.url()).origin))
+        this.#report("outside request", [request.url()]);
     });
     page.on("console", (message) => {
       if (message.text().includes("Content Security Policy"))

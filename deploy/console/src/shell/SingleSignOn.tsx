@@ -18,7 +18,11 @@ export function SignOnButton() {
   return (
     <>
       <div className="row">
-        <button type="button" className="primary" onClick={() => location.assign(url + location.hash)}>
+        <button
+          type="button"
+          className="primary"
+          onClick={() => location.assign(url + location.hash)}
+        >
           <LogInIcon /> Use single sign-on
         </button>
       </div>

@@ -62,6 +62,7 @@ final class ConsoleLogin {
   }
 
   Object signOut(Context context) {
+    RequestBodies.discard(context);
     sessions.close(session(context));
     setCookie(context, "", Duration.ZERO);
     return Map.of();

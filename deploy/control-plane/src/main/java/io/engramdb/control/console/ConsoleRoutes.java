@@ -52,13 +52,14 @@ public final class ConsoleRoutes {
     routes.post("/console/logout", endpoint(login::signOut));
     routes.post("/console/api/{action}", endpoint(this::call));
     routes.post("/console/uploads", endpoint(this::upload));
-    routes.post("/console/login-options", endpoint(_ -> loginOptions()));
+    routes.post("/console/login-options", endpoint(this::loginOptions));
     if (ssoRoutes != null) {
       ssoRoutes.register(routes, this::endpoint);
     }
   }
 
-  private Object loginOptions() {
+  private Object loginOptions(Context context) {
+    RequestBodies.discard(context);
     return publicOrigin == null ? Map.of() : Map.of("SsoUrl", publicOrigin + SsoSettings.PAGE);
   }
 

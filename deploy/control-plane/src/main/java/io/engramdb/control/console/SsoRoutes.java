@@ -53,6 +53,7 @@ final class SsoRoutes {
   }
 
   private Object start(Context context) {
+    RequestBodies.discard(context);
     try {
       return sso.start();
     } catch (SignInRefusal e) {

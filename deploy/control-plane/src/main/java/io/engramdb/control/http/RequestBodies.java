@@ -31,6 +31,11 @@ public final class RequestBodies {
     }
   }
 
+  /** Jetty closes a connection without notice if the response precedes the request's body. */
+  public static void discard(Context context) {
+    byte[] _ = read(context);
+  }
+
   private static ApiException tooLarge() {
     return new ApiException(
         413, "RequestEntityTooLargeException", "The request body exceeds 1 MiB.");

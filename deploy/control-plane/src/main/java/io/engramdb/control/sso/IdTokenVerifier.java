@@ -71,8 +71,15 @@ final class IdTokenVerifier {
         throw new SignInRefusal(Reason.UNKNOWN_KEY);
       }
       JWSKeySelector<SecurityContext> selected = (_, _) -> candidates;
-      return new IDTokenValidator(provider.getIssuer(), client, selected, null)
-          .validate(signed, nonce);
+      IDTokenClaimsSet claims =
+          new IDTokenValidator(provider.getIssuer(), client, selected, null)
+              .validate(signed, nonce);
+      // Nimbus accepts a token that was issued to another of its audiences.
+      Object party = claims.getClaim("azp");
+      if (party != null && !party.equals(client.getValue())) {
+        throw new SignInRefusal(Reason.WRONG_AUDIENCE);
+      }
+      return claims;
     } catch (KeySourceException e) {
       throw new IOException("cannot read its keys: " + e.getMessage(), e);
     } catch (BadJWSException _) {
@@ -105,9 +112,7 @@ final class IdTokenVerifier {
       if (!issuer.equals(claims.getIssuer())) {
         return Reason.WRONG_ISSUER;
       }
-      Object party = claims.getClaim("azp");
-      if (!claims.getAudience().contains(client.getValue())
-          || (party != null && !party.equals(client.getValue()))) {
+      if (!claims.getAudience().contains(client.getValue())) {
         return Reason.WRONG_AUDIENCE;
       }
       if (claims.getExpirationTime() != null

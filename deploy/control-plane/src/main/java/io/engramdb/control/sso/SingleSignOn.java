@@ -4,7 +4,6 @@ import com.nimbusds.openid.connect.sdk.claims.ClaimsSet;
 import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.claims.UserInfo;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
-import io.engramdb.control.sso.Discovery.Provider;
 import io.engramdb.control.sso.SignInAttempts.Attempt;
 import io.engramdb.control.sso.SignInRefusal.Reason;
 import io.engramdb.control.worker.Failures;
@@ -57,7 +56,7 @@ public final class SingleSignOn {
   }
 
   private ClaimsSet claims(String code, Attempt attempt) throws SignInRefusal, IOException {
-    Provider provider = discovery.known();
+    Discovery.Provider provider = discovery.known();
     ProviderClient client = new ProviderClient(settings, provider.metadata(), http);
     OIDCTokens tokens = client.redeem(code, attempt);
     attempts.redeem(attempt);

@@ -69,7 +69,7 @@ class ConsoleRoutesTest {
   @Test
   void singleSignOnIsOffByDefault() throws Exception {
     assertEquals("{}", anonymous.post("login-options", "{}").body());
-    assertEquals(404, anonymous.post("sso/start", "{}").statusCode());
+    assertEquals(404, anonymous.post("sso/start", "").statusCode());
   }
 
   @Test
