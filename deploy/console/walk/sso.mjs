@@ -47,8 +47,8 @@ async function beRefused(ui) {
 
 /** Starts at the control plane's own address, which is not the public one. */
 async function readOnly(ui) {
-  await ui.page.goto(`${ui.url}/#/audit`);
-  await ui.button("Sign out").click();
+  // Ports share their cookies, so signing out at the proxy has ended this session too.
+  await ui.open("/audit");
   await signOn(ui, "reader");
   await ui.see("Your access is read-only");
 }

@@ -79,6 +79,9 @@ final class IdTokenVerifier {
       if (party != null && !party.equals(client.getValue())) {
         throw new SignInRefusal(Reason.WRONG_AUDIENCE);
       }
+      if (claims.getStringClaim("sub").isBlank()) {
+        throw new SignInRefusal(Reason.INVALID_TOKEN, "Its subject is empty.");
+      }
       return claims;
     } catch (KeySourceException e) {
       throw new IOException("cannot read its keys: " + e.getMessage(), e);

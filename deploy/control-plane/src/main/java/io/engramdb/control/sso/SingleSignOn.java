@@ -69,7 +69,7 @@ public final class SingleSignOn {
       return claims;
     }
     UserInfo info = client.userInfo(tokens);
-    if (!info.getSubject().equals(claims.getSubject())) {
+    if (!claims.getSubject().getValue().equals(info.getStringClaim("sub"))) {
       throw new SignInRefusal(Reason.INVALID_TOKEN, "The UserInfo response has another subject.");
     }
     claims.putAll(info);
