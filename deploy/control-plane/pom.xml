@@ -12,6 +12,10 @@
   <name>Engram control plane</name>
   <description>The MemoryDB API and the console's server</description>
 
+  <properties>
+    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.engramdb</groupId>
@@ -32,6 +36,16 @@
       <groupId>io.javalin</groupId>
       <artifactId>javalin</artifactId>
       <version>${javalin.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>oauth2-oidc-sdk</artifactId>
+      <version>${oauth2-oidc-sdk.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>${nimbus-jose-jwt.version}</version>
     </dependency>
     <dependency>
       <groupId>org.xerial</groupId>
