@@ -34,13 +34,16 @@ record KeyStatsCommands(TrafficMeter traffic, SizeScanner sizes) implements Comm
 
   private static final CommandError INVALID_COUNT =
       CommandError.err("count must be between 1 and " + SizeScan.MAX_KEYS);
+  private static final CommandError INVALID_SLOTS =
+      CommandError.err("count must be between 1 and " + SlotSet.COUNT);
 
   private static final List<String> HELP =
       List.of(
           "BIGKEYS [<count>]",
           "    The keys that take the most memory: name, bytes, type and database.",
-          "BIGSLOTS [<count>]",
-          "    The slots that take the most memory: slot, bytes and keys.",
+          "BIGSLOTS [<count> [WITHEXPIRING]]",
+          "    The slots that take the most memory: slot, bytes and keys. WITHEXPIRING adds the",
+          "    bytes of the keys that have an expiry, and allows a count of up to 16384.",
           "HOTSLOTS [<count>]",
           "    The busiest slots of the HOTKEYS run: slot, CPU microseconds, bytes in and bytes"
               + " out.");
@@ -93,7 +96,9 @@ record KeyStatsCommands(TrafficMeter traffic, SizeScanner sizes) implements Comm
   }
 
   private void bigSlots(ExecutionContext context, Args args, ReplyWriter reply) {
-    int count = count(args);
+    boolean withExpiring = args.count() == 4 && args.is(3, "WITHEXPIRING");
+    int count =
+        withExpiring ? (int) args.longInRange(2, 1, SlotSet.COUNT, INVALID_SLOTS) : count(args);
     Keyspaces keyspaces = context.keyspaces();
     if (!keyspaces.hasSlots()) {
       reply.array(0);
@@ -101,7 +106,12 @@ record KeyStatsCommands(TrafficMeter traffic, SizeScanner sizes) implements Comm
     }
     IntToLongFunction keys = keyspaces::countInSlot;
     sizes.replyWithSlots(
-        context, args, reply, (scan, out) -> writeSlots(count, out, scan::slotBytes, keys));
+        context,
+        args,
+        reply,
+        withExpiring
+            ? (scan, out) -> writeSlots(count, out, scan::slotBytes, keys, scan::expiringBytes)
+            : (scan, out) -> writeSlots(count, out, scan::slotBytes, keys));
   }
 
   private void hotSlots(ExecutionContext context, Args args, ReplyWriter reply) {

@@ -34,6 +34,7 @@ final class SizeScan {
   private final int keyCount;
   private final PriorityQueue<LargeKey> largest = new PriorityQueue<>(BY_SIZE);
   private final long[] slotBytes;
+  private final long[] expiringBytes;
   private int database;
   private long cursor;
 
@@ -46,6 +47,7 @@ final class SizeScan {
     this.nowMs = nowMs;
     this.keyCount = keyCount;
     slotBytes = new long[keyspaces.hasSlots() ? SlotSet.COUNT : 0];
+    expiringBytes = new long[slotBytes.length];
   }
 
   boolean isComplete() {
@@ -80,6 +82,7 @@ final class SizeScan {
         return;
       }
       slotBytes[slot] += bytes;
+      expiringBytes[slot] += entry.expires() ? bytes : 0;
     }
     if (largest.size() < keyCount || (keyCount > 0 && bytes > largest.element().bytes())) {
       KeyName name = new KeyName(key.array(), key.offset(), key.length());
@@ -109,5 +112,10 @@ final class SizeScan {
   /** Only in cluster mode. */
   long slotBytes(int slot) {
     return keyspaces.countInSlot(slot) == 0 ? 0 : slotBytes[slot];
+  }
+
+  /** The part of {@link #slotBytes} that keys with an expiry take. */
+  long expiringBytes(int slot) {
+    return expiringBytes[slot];
   }
 }

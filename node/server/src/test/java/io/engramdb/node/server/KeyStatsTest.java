@@ -121,6 +121,11 @@ class KeyStatsTest {
       assertEquals(List.of("a", "b"), largest(endpoint, 2));
       checkContains(endpoint, "KEYSTATS BIGSLOTS 1", "*1|*3|:15495|");
       checkContains(endpoint, "KEYSTATS HOTSLOTS", "*2|*4|");
+      check(endpoint, "EXPIRE {a}c 1000", ":1|");
+      String expiring = ":2|" + endpoint.ask("MEMORY USAGE {a}c") + "*4|:3300|";
+      checkContains(endpoint, "KEYSTATS BIGSLOTS 16384 WITHEXPIRING", expiring);
+      checkContains(first, "KEYSTATS BIGSLOTS 1 WITHEXPIRING", ":1|:0|");
+      checkContains(first, "KEYSTATS BIGSLOTS 16385 WITHEXPIRING", "between 1 and 16384");
       String both = endpoint.ask("HOTKEYS GET");
       assertTrue(both.startsWith("*2|") && both.contains("|a|") && both.contains("|b|"), both);
 
