@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record RegionsStatus(
     String state,
     List<String> problems,
-    Map<String, ClusterStatus> regions,
+    Map<String, LocalStatus> regions,
     @Nullable GroupStatus group) {
 
   private static final Duration QUERY_LIMIT = Duration.ofSeconds(5);
@@ -39,11 +39,12 @@ record RegionsStatus(
   }
 
   private static RegionsStatus of(LocalRegions directory, OutputOptions output) {
-    Map<String, ClusterStatus> regions = new LinkedHashMap<>();
+    Map<String, LocalStatus> regions = new LinkedHashMap<>();
     List<String> problems = new ArrayList<>();
     for (LocalRegion region : directory.requireRegions()) {
-      ClusterStatus status = region.cluster(output).status();
-      regions.put(region.name(), status);
+      LocalStatus local = LocalStatus.of(region.files(), output);
+      regions.put(region.name(), local);
+      ClusterStatus status = local.cluster();
       if (!status.state().equals(ClusterReport.OK)) {
         problems.add(region.name() + " is " + status.state());
       }
@@ -51,7 +52,7 @@ record RegionsStatus(
     for (LocalRegion region : directory.pending()) {
       problems.add(region.name() + " has not joined yet");
     }
-    if (regions.values().stream().allMatch(each -> each.state().equals(ClusterReport.DOWN))) {
+    if (regions.values().stream().allMatch(each -> each.cluster().state().equals(ClusterReport.DOWN))) {
       return new RegionsStatus(ClusterReport.DOWN, problems, regions, null);
     }
     GroupStatus group = null;
@@ -71,7 +72,7 @@ record RegionsStatus(
     StringBuilder text = new StringBuilder();
     regions.forEach(
         (name, status) ->
-            text.append(name).append('\n').append(StatusText.render(status)).append("\n\n"));
+            text.append(name).append('\n').append(status.text()).append("\n\n"));
     if (group != null) {
       text.append(GroupText.tables(group));
     }

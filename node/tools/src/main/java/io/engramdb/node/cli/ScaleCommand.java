@@ -3,6 +3,7 @@ package io.engramdb.node.cli;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.WaitLimit;
 import io.engramdb.node.orchestration.local.ClusterSettings;
+import io.engramdb.node.orchestration.local.LocalAutoscaling;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.SettingsBuilder;
 import java.util.Optional;
@@ -52,6 +53,11 @@ final class ScaleCommand implements Callable<Integer> {
     WaitLimit limit = options.stepLimit(output);
     LocalCluster cluster = directory.cluster(output);
     ClusterSettings desired = apply(cluster.settings().toBuilder());
+    if (desired.shards() != cluster.settings().shards()) {
+      new LocalAutoscaling(directory.open())
+          .policy()
+          .ifPresent(policy -> policy.requireAllows(desired.shards()));
+    }
     if (options.dryRun) {
       return options.print(cluster, cluster.plan(desired), output);
     }

@@ -30,7 +30,9 @@ final class StatusCommand implements Callable<Integer> {
       if (directory.regions().exists()) {
         return RegionsStatus.print(directory.regions(), output);
       }
-      return print(directory.cluster(output).status());
+      LocalStatus status = LocalStatus.of(directory.open(), output);
+      output.result(status, status.text());
+      return ExitCode.ofState(status.cluster().state());
     }
     try (ClusterAccess cluster = remote.connect()) {
       return print(ClusterStatus.of(cluster.observe(), Instant.now()));

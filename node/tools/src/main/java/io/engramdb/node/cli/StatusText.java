@@ -139,6 +139,11 @@ final class StatusText {
 
   /** Keeps the verdict on the last line, where scripts look for it. */
   static String render(ClusterStatus status) {
+    return render(status, "");
+  }
+
+  /** Adds lines, each of which begins with its line break. */
+  static String render(ClusterStatus status, String lines) {
     ClusterReport report = new ClusterReport(status.state(), status.shards());
     Long age = status.lastVerifiedBackupAgeSeconds();
     return table(report)
@@ -153,6 +158,7 @@ final class StatusText {
         + optionalLine("Sentinels: ", status.sentinels())
         + optionalLine("Catalog conflicts: ", catalogConflicts(status))
         + optionalLine("Unfinished operation: ", Stream.ofNullable(status.operation()).toList())
+        + lines
         + "\n"
         + verdict(report, status.overlappingSlots());
   }

@@ -3,7 +3,10 @@ package io.engramdb.node.cli;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.Poll;
 import io.engramdb.node.orchestration.WaitLimit;
+import io.engramdb.node.orchestration.autoscale.ScalingPolicy;
 import io.engramdb.node.orchestration.local.LocalCluster;
+import io.engramdb.node.orchestration.local.LocalRegion;
+import io.engramdb.node.orchestration.local.LocalRegions;
 import io.engramdb.node.orchestration.local.Seed;
 import io.engramdb.node.orchestration.local.Supervisor;
 import io.engramdb.node.restore.Restore;
@@ -74,6 +77,7 @@ final class UpCommand implements Callable<Integer> {
               + " resume an interrupted scale or upgrade")
   boolean supervise;
 
+  @Mixin AutoscaleOptions autoscaling;
   @Mixin RestoreOptions restoring;
 
   @Override
@@ -87,7 +91,7 @@ final class UpCommand implements Callable<Integer> {
     WaitLimit limit = WaitLimit.ofFlag(waitSeconds, DEFAULT_WAIT);
     List<Supervisor> supervisors =
         options.regions != null || directory.regions().exists()
-            ? new RegionsStart(directory.regions(), options, output, limit, supervise).run(seed)
+            ? startRegions(seed, limit)
             : List.of(startCluster(seed, limit));
     if (supervise) {
       output.progress("supervising; Ctrl-C leaves the members running, engram down stops them");
@@ -99,7 +103,21 @@ final class UpCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
+  /** Every region gets the same policy, and scales by itself. */
+  private List<Supervisor> startRegions(Seed seed, WaitLimit limit) throws CliException {
+    LocalRegions regions = directory.regions();
+    List<LocalRegion> present = regions.exists() ? regions.regions() : List.of();
+    ScalingPolicy policy =
+        autoscaling.resolve(
+            present.isEmpty() ? directory.open() : present.getFirst().files(), options, output);
+    List<Supervisor> supervisors =
+        new RegionsStart(regions, options, output, limit, supervise).run(seed);
+    regions.regions().forEach(region -> autoscaling.store(policy, region.files()));
+    return supervisors;
+  }
+
   private Supervisor startCluster(Seed seed, WaitLimit limit) throws CliException {
+    ScalingPolicy policy = autoscaling.resolve(directory.open(), options, output);
     LocalCluster cluster = directory.cluster(output);
     ClusterStart start = new ClusterStart(directory.open(), options, output);
     boolean existed = cluster.exists();
@@ -109,6 +127,10 @@ final class UpCommand implements Callable<Integer> {
       start.update(options::withChangeable);
     } else {
       cluster.create(options.forCreation(), seed);
+    }
+    autoscaling.store(policy, directory.open());
+    if (policy != null && !supervise) {
+      output.progress("autoscaling, while a supervisor runs: " + policy.describe());
     }
     try {
       ClusterStart.Result result = start.start(limit, supervise);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** The plan for a goal as of one observation. Changes nothing. */
 public final class Preview {
@@ -86,11 +87,14 @@ public final class Preview {
             slotBytes.computeIfAbsent(
                 move.from(),
                 _ -> access.slotBytes(source.observed().requirePrimary(), SCAN_TIMEOUT));
-        long bytes =
+        long keyBytes =
             IntStream.range(0, sizes.length)
                 .filter(move.slots()::contains)
                 .mapToLong(slot -> sizes[slot])
                 .sum();
+        // Indexes and tables are in no slot's size, but move with the keys.
+        double allKeyBytes = (double) Math.max(1, LongStream.of(sizes).sum());
+        long bytes = Math.round(keyBytes * Math.max(1, source.volume().totalBytes() / allKeyBytes));
         volumes.merge(move.from(), source.volume().part(-bytes), DataVolume::plus);
         volumes.merge(move.to(), source.volume().part(bytes), DataVolume::plus);
         affected.add(move.to());

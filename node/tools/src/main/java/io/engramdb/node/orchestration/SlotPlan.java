@@ -19,7 +19,7 @@ public final class SlotPlan {
   }
 
   /** Spreads the slots evenly over the first {@code kept} shards and drains the others. */
-  static List<Move> plan(List<SlotSet> shards, int kept) {
+  public static List<Move> plan(List<SlotSet> shards, int kept) {
     int[] sizes = shards.stream().mapToInt(SlotSet::size).toArray();
     List<SlotSet> now = new ArrayList<>(shards);
     List<Integer> bySize = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.engramdb.node.orchestration.autoscale;
 
+import java.util.Objects;
+
 /**
  * A decision of the autoscaler. The names of the components and of the kinds are stored.
  *
@@ -7,6 +9,11 @@ package io.engramdb.node.orchestration.autoscale;
  * @param reason a clause in lower case; it names shards and slots, but never a key
  */
 public record ScalingEvent(long timeMs, Kind kind, int fromShards, int toShards, String reason) {
+
+  public ScalingEvent {
+    Objects.requireNonNull(kind, "kind");
+    Objects.requireNonNull(reason, "reason");
+  }
 
   /** What the autoscaler has done. */
   public enum Kind {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * One command at a time works on it: see {@link DirectoryLock}.
  */
 public final class ClusterDirectory {
-  private static final String CLUSTER_FILE = "cluster.json";
+  static final String CLUSTER_FILE = "cluster.json";
   private static final String OPERATION_FILE = "operation.json";
   private static final String STOPPED_FILE = "stopped";
 

@@ -25,6 +25,7 @@ public final class DirectoryLock implements AutoCloseable {
 
   static final String COMMAND_FILE = ".lock";
   static final String STEP_FILE = ".lock-step";
+  private static final String AUTOSCALING_FILE = ".lock-autoscale";
   private static final Duration STEP_WAIT = Duration.ofMinutes(2);
 
   /** Closing any channel to a file releases this process's lock on it, so none is opened twice. */
@@ -62,6 +63,12 @@ public final class DirectoryLock implements AutoCloseable {
   static @Nullable DirectoryLock forStep(Path root) {
     DirectoryLock lock = new DirectoryLock();
     return lock.tryLock(root, STEP_FILE) ? lock : null;
+  }
+
+  /** Excludes only other autoscalers. Returns null if there is one. */
+  static @Nullable DirectoryLock forAutoscaling(Path root) {
+    DirectoryLock lock = new DirectoryLock();
+    return lock.tryLock(root, AUTOSCALING_FILE) ? lock : null;
   }
 
   private boolean tryLock(Path root, String name) {

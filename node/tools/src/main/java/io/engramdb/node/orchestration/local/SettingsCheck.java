@@ -17,7 +17,7 @@ import java.util.Map;
 /** Validates settings. Messages name the options of {@code engram up}. */
 public final class SettingsCheck {
 
-  private static final int MAX_SHARDS = 32;
+  static final int MAX_SHARDS = 32;
 
   /** Member names have one letter for the zone. */
   private static final int MAX_ZONES = 26;

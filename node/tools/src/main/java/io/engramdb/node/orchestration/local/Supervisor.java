@@ -10,8 +10,8 @@ import io.engramdb.node.orchestration.Reconciler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Heals a local cluster and resumes its interrupted operation. It holds the directory for one step
- * at a time, so commands can run beside it. One thread at a time.
+ * Heals a local cluster, resumes its interrupted operation and applies its autoscaling policy. It
+ * holds the directory for one step at a time, so commands can run beside it. One thread at a time.
  */
 public final class Supervisor {
 
@@ -23,6 +23,7 @@ public final class Supervisor {
   private final Progress progress;
   private final Provisioner provisioner;
   private final Reconciler reconciler;
+  private final AutoscaleTask autoscaling;
   private long retryAtNanos = System.nanoTime();
   private boolean converged;
 
@@ -30,6 +31,7 @@ public final class Supervisor {
     this.cluster = cluster;
     this.files = files;
     this.progress = progress;
+    autoscaling = new AutoscaleTask(files, progress);
     provisioner = new LocalProvisioner(files, progress);
     reconciler =
         new Reconciler(
@@ -39,6 +41,7 @@ public final class Supervisor {
   /** Executes at most one step. Returns false if the cluster was stopped or deleted. */
   public boolean heal() {
     if (!files.holdsCluster() || files.isStopped()) {
+      autoscaling.stop();
       return false;
     }
     boolean mayRetry = System.nanoTime() - retryAtNanos >= 0;
@@ -52,6 +55,7 @@ public final class Supervisor {
         progress.message("warning: " + e.getMessage());
       }
     }
+    autoscaling.advance();
     return true;
   }
 
