@@ -52,7 +52,8 @@ record RegionsStatus(
     for (LocalRegion region : directory.pending()) {
       problems.add(region.name() + " has not joined yet");
     }
-    if (regions.values().stream().allMatch(each -> each.cluster().state().equals(ClusterReport.DOWN))) {
+    if (regions.values().stream()
+        .allMatch(each -> each.cluster().state().equals(ClusterReport.DOWN))) {
       return new RegionsStatus(ClusterReport.DOWN, problems, regions, null);
     }
     GroupStatus group = null;
@@ -71,8 +72,7 @@ record RegionsStatus(
   private String text() {
     StringBuilder text = new StringBuilder();
     regions.forEach(
-        (name, status) ->
-            text.append(name).append('\n').append(status.text()).append("\n\n"));
+        (name, status) -> text.append(name).append('\n').append(status.text()).append("\n\n"));
     if (group != null) {
       text.append(GroupText.tables(group));
     }

@@ -81,6 +81,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   final Map<String, Group> groups = new LinkedHashMap<>();
   final Map<String, Node> nodes = new LinkedHashMap<>();
   String home;
+  int indexPercent;
   long maxMemoryBytes;
 
   /** Runs after each change, before the reconciler learns of it. */
@@ -404,7 +405,7 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   @Override
   public long[] slotBytes(ObservedMember member, Duration timeout) {
     long[] bytes = new long[SlotSet.COUNT];
-    Arrays.fill(bytes, SLOT_BYTES);
+    Arrays.fill(bytes, SLOT_BYTES * (100 - indexPercent) / 100);
     return bytes;
   }
 

@@ -366,6 +366,15 @@ class ReconcilerTest {
   }
 
   @Test
+  void indexesMoveWithTheirKeys() {
+    ModelCluster model = new ModelCluster(layout("2 2 20"));
+    model.indexPercent = 75;
+    model.maxMemoryBytes = 14 << 20;
+    Preview refused = preview(model, "1 2 20");
+    assertThrows(AdminException.class, () -> refused.requireCapacity(20 << 20, model));
+  }
+
+  @Test
   void aLimitSetAtRunTimeCountsUntilTheMemberRestarts() {
     ModelCluster model = new ModelCluster(layout("2 2 20"));
     model.maxMemoryBytes = 10 << 20;

@@ -61,7 +61,8 @@ final class ClusterUsage {
   boolean update(ObservedCluster cluster) {
     List<ObservedShard> next = ranked(cluster);
     if (next.size() != shards.size()
-        || !IntStream.range(0, next.size()).allMatch(i -> shards.get(i).continuesWith(next.get(i)))) {
+        || !IntStream.range(0, next.size())
+            .allMatch(i -> shards.get(i).continuesWith(next.get(i)))) {
       return false;
     }
     double seconds = Math.max(0.001, clock.getAsDouble() - sampled);

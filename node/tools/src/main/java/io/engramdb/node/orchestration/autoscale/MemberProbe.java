@@ -36,7 +36,9 @@ record MemberProbe(ScalingTarget target) implements Probe {
       return new Cost(micros * (double) factor, bytes * (double) factor);
     }
 
-    /** The thread's time outside commands is mostly for sockets and the log, so it goes by bytes. */
+    /**
+     * The thread's time outside commands is mostly for sockets and the log, so it goes by bytes.
+     */
     double shareOf(NodeReading all) {
       double busy = (double) Math.max(1, all.busyMicros());
       double inCommands = Math.min(1, (double) all.commandMicros() / busy);

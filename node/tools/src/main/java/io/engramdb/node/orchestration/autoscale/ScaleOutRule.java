@@ -128,6 +128,7 @@ record ScaleOutRule(ScalingPolicy policy, ClusterUsage usage, Resource resource,
             .map(database -> ", which holds database " + database + ",")
             .findAny()
             .orElse("");
-    return "slot %s%s accounts for %s%% of it".formatted(slot, content, percent(shares.share(slot)));
+    return "slot %s%s accounts for %s%% of it"
+        .formatted(slot, content, percent(shares.share(slot)));
   }
 }
