@@ -1,7 +1,6 @@
 package io.engramdb.it.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,7 +11,6 @@ import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.ManagedCluster;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
-import io.engramdb.it.harness.SlotClient;
 import io.engramdb.it.harness.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +37,6 @@ class AutoscalingScenario {
   private static final String POLICY =
       " --autoscale 1-3 --autoscale-out-seconds 5 --autoscale-in-seconds 8";
   private static final int VALUE_BYTES = 10_000;
-  private static final int COUNTERS = 12;
 
   /** Deletions leave one key in so many. */
   private static final int KEPT = 20;
@@ -71,7 +68,7 @@ class AutoscalingScenario {
     Process supervisor = supervise();
     AtomicInteger keys = new AtomicInteger();
     try (RespClient plain = RespClient.connect(endpoint, Cluster.HEAL_LIMIT);
-        SlotClient routed = slotClient();
+        StrictCounters routed = new StrictCounters(cluster.port());
         Worker counting = count(routed)) {
       try (Worker growth = Worker.start("growth", 1, _ -> add(plain, keys))) {
         awaitOutput("Scaling out from 1 to 2", growth, counting);
@@ -143,21 +140,12 @@ class AutoscalingScenario {
     awaitShards(2);
   }
 
-  private SlotClient slotClient() {
-    return new SlotClient(cluster.endpoint(), List.of(cluster.port()), Cluster.HEAL_LIMIT);
-  }
-
-  /** A cluster client that follows redirections, and repeats nothing else. */
-  private static Worker count(SlotClient client) {
-    AtomicInteger calls = new AtomicInteger();
+  private static Worker count(StrictCounters counters) {
     return Worker.start(
         "counting",
         1,
         _ -> {
-          int call = calls.getAndIncrement();
-          Reply reply = client.call("INCR", "counter:" + call % COUNTERS);
-          assertNotNull(reply, "an error or a broken connection");
-          assertEquals(call / COUNTERS + 1, reply.number());
+          counters.increment();
           Await.pause();
         });
   }
@@ -176,7 +164,7 @@ class AutoscalingScenario {
     for (int i = 0; i < end; i += step) {
       assertEquals(value(i), client.call("GET", "key:" + i).text());
     }
-    assertEquals(Math.ceilDiv(end, step) + COUNTERS, client.call("DBSIZE").number());
+    assertEquals(Math.ceilDiv(end, step) + StrictCounters.KEYS, client.call("DBSIZE").number());
     System.out.println(Math.ceilDiv(end, step) + " keys are intact");
   }
 

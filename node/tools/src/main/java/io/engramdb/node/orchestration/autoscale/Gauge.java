@@ -105,12 +105,12 @@ final class Gauge {
     return pressure;
   }
 
-  /** The highest level since {@link #resetPeak}. */
+  /** The highest of the present level and those sampled after {@link #resetPeak}. */
   double peak() {
-    return peak;
+    return Math.max(peak, level());
   }
 
   void resetPeak() {
-    peak = level();
+    peak = 0;
   }
 }

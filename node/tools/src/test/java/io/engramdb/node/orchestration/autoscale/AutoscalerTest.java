@@ -193,6 +193,16 @@ class AutoscalerTest {
   }
 
   @Test
+  void theDataBeforeALargeDeletionDoNotCountAsAPeak() {
+    SimulatedCluster cluster = cluster(2);
+    cluster.data.even = 1.3;
+    cluster.run(HOUR);
+    cluster.data.even = 0.1;
+    cluster.run(HOUR + MINUTE);
+    assertEvents(cluster, "from 2 to 1 shard");
+  }
+
+  @Test
   void aBusyMinuteOrARestartBeginsTheDelayOfARemovalAgain() {
     SimulatedCluster cluster = cluster(2);
     cluster.run(50 * MINUTE);
@@ -210,20 +220,20 @@ class AutoscalerTest {
   @Test
   void aShardStaysIfItsDataWouldNotFitOneOfTheOthers() {
     SimulatedCluster cluster = cluster(3);
-    // The average would be 45%, but the last slot moves to shard-2.
-    cluster.data.slots.put(6000, 0.45);
+    // The average would be 45%, but the last slot moves to shard-1.
+    cluster.data.slots.put(100, 0.45);
     cluster.data.slots.put(16383, 0.45);
     cluster.run(6 * HOUR);
-    assertEvents(cluster, "without shard-3, shard-2 would be 90% full");
+    assertEvents(cluster, "without shard-3, shard-1 would be 90% full");
   }
 
   @Test
   void aShardStaysIfItsLoadWouldNotFitOneOfTheOthers() {
     SimulatedCluster cluster = cluster(3);
-    cluster.load.slots.put(6000, 0.4);
+    cluster.load.slots.put(100, 0.4);
     cluster.load.slots.put(16383, 0.4);
     cluster.run(6 * HOUR);
-    assertEvents(cluster, "without shard-3, shard-2 would be 80% busy");
+    assertEvents(cluster, "without shard-3, shard-1 would be 80% busy");
   }
 
   @Test
