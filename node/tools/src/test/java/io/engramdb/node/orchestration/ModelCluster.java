@@ -406,7 +406,8 @@ final class ModelCluster implements Provisioner, ClusterAccess {
   public long[] slotBytes(ObservedMember member, Duration timeout) {
     long[] bytes = new long[SlotSet.COUNT];
     SlotSet owned = nodes.get(member.name()).group.slots;
-    Arrays.setAll(bytes, slot -> owned.contains(slot) ? SLOT_BYTES * (100 - indexPercent) / 100 : 0);
+    Arrays.setAll(
+        bytes, slot -> owned.contains(slot) ? SLOT_BYTES * (100 - indexPercent) / 100 : 0);
     return bytes;
   }
 
