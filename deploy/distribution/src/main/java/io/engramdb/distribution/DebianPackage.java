@@ -8,7 +8,7 @@ import org.apache.commons.compress.archivers.ar.ArArchiveEntry;
 import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
 
 /**
- * Writes an installation tree, the systemd unit and the files in {@code debian/} as a .deb file.
+ * Writes an installation tree, the systemd units and the files in {@code debian/} as a .deb file.
  */
 final class DebianPackage {
   private static final String HOME = "/" + InstallationTree.PREFIX + "/";
@@ -50,6 +50,9 @@ final class DebianPackage {
         .tree("./" + InstallationTree.PREFIX, root)
         .directory("./etc/engram")
         .tree("./lib/systemd/system/engram.service", root.resolve("deploy/engram.service"))
+        .tree(
+            "./lib/systemd/system/engram-serve.service",
+            root.resolve("deploy/engram-serve.service"))
         .tree(
             "./etc/needrestart/conf.d/engram.conf", root.resolve("deploy/engram.needrestart.conf"))
         .tree("./usr/share/doc/engram/copyright", root.resolve("LICENSE"))

@@ -19,7 +19,7 @@ final class InstallationTree {
   static final String COMPLETION = "completion/engram.bash";
 
   /** The parts of the checkout's {@code deploy} directory that users need. */
-  private static final String DEPLOY_FILES = "{engram.*,compose*,helm,launcher,monitoring}";
+  private static final String DEPLOY_FILES = "{engram*,compose*,helm,launcher,monitoring}";
 
   private final Path root;
   private final Release release;

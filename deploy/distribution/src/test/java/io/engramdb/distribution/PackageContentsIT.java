@@ -160,6 +160,8 @@ class PackageContentsIT {
         perl -e 'my %nrconf; eval `cat /etc/needrestart/conf.d/engram.conf`; die $@ if $@;
           my ($unit, $restart) = %{$nrconf{override_rc}}; exit("engram.service" !~ $unit || $restart)'
         systemd-analyze verify /lib/systemd/system/engram.service
+        systemd-analyze verify /lib/systemd/system/engram-serve.service
+        grep -qx KillMode=process /lib/systemd/system/engram-serve.service
         dpkg --no-triggers -i /engram.deb
         dpkg --no-triggers --purge engram
         test ! -e /opt/engram
