@@ -145,7 +145,7 @@ add_heap_flags() {
   # also take the regions that growing data need, so that a collection finds none to copy to.
   young_mb=$((heap_mb < 256 ? heap_mb / 8 : heap_mb < 1024 ? 32 : heap_mb / 32))
   add_collector_flags "$heap_mb" $((young_mb < 64 ? young_mb : 64))
-  if [ "$(size_mb "$heap")" -ge 2048 ]; then
+  if [ "$(size_mb "$heap")" -ge 2048 ] && [[ " $* " != *" --check-config "* ]]; then
     # Such a heap accepts values of 340 MB and more. Allocating one in untouched pages pauses the
     # process for seconds, which causes an election.
     flags+=(-XX:+AlwaysPreTouch)

@@ -116,7 +116,7 @@ public final class StoreDay implements AutoCloseable {
     return durable.shard().time().currentMs() + shiftMs;
   }
 
-  static <T> T parsed(String directive, Supplier<T> parser) throws ConfigException {
+  public static <T> T parsed(String directive, Supplier<T> parser) throws ConfigException {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates and deletes the private directories of scratch shards. */
-final class ScratchDirectories {
+public final class ScratchDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectories.class);
 
   private static final String PREFIX = "engram-scratch-";
@@ -79,7 +79,7 @@ final class ScratchDirectories {
         || changed.plus(MAX_AGE).isBefore(Instant.now());
   }
 
-  static void delete(Path directory) throws IOException {
+  public static void delete(Path directory) throws IOException {
     if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }

@@ -97,7 +97,7 @@ record CommandAssembly(
             });
   }
 
-  private static CommandTable renamed(CommandTable original, Configuration configuration)
+  static CommandTable renamed(CommandTable original, Configuration configuration)
       throws ConfigException {
     Map<String, String> newNames = new HashMap<>();
     for (String line : configuration.text("rename-command").lines().toList()) {

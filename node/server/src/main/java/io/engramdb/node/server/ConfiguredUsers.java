@@ -39,19 +39,8 @@ final class ConfiguredUsers {
     scope.followNumber(
         "acllog-max-len",
         count -> settings.maxLogEntries = (int) Math.min(Integer.MAX_VALUE, count));
-    // As in Redis, which works in that directory.
-    settings.file =
-        configuration.text("aclfile").isEmpty()
-            ? ""
-            : Path.of(configuration.text("dir")).resolve(configuration.text("aclfile")).toString();
-    List<String> lines = configuration.lines("user");
-    if (!settings.file.isEmpty() && !lines.isEmpty()) {
-      throw new ConfigException("users are named in the configuration and in an aclfile: use one");
-    }
-    registry.configure(
-        settings.file.isEmpty()
-            ? parse(lines, registry.rules())
-            : load(Path.of(settings.file), registry.rules()));
+    settings.file = file(configuration);
+    registry.configure(users(configuration, registry.rules()));
     scope.followText(
         "acl-pubsub-default", value -> settings.everyChannel = value.equals("allchannels"));
     String password = configuration.text("requirepass");
@@ -65,6 +54,30 @@ final class ConfiguredUsers {
           }
         },
         "requirepass");
+  }
+
+  /** Fails where {@link #read} would, for a node with these commands. */
+  static void check(Configuration configuration, CommandTable commands) throws ConfigException {
+    AclSettings settings = new AclSettings();
+    settings.everyChannel = configuration.text("acl-pubsub-default").equals("allchannels");
+    users(configuration, new AclRules(commands, settings));
+  }
+
+  private static String file(Configuration configuration) {
+    // As in Redis, which works in that directory.
+    return configuration.text("aclfile").isEmpty()
+        ? ""
+        : Path.of(configuration.text("dir")).resolve(configuration.text("aclfile")).toString();
+  }
+
+  private static List<User> users(Configuration configuration, AclRules rules)
+      throws ConfigException {
+    String file = file(configuration);
+    List<String> lines = configuration.lines("user");
+    if (!file.isEmpty() && !lines.isEmpty()) {
+      throw new ConfigException("users are named in the configuration and in an aclfile: use one");
+    }
+    return file.isEmpty() ? parse(lines, rules) : load(Path.of(file), rules);
   }
 
   private static List<User> load(Path file, AclRules rules) throws ConfigException {

@@ -107,11 +107,22 @@ final class DataMember implements MemberRuntime {
   }
 
   private ShardRuntime openShard() throws ConfigException, IOException {
-    // Derived at every start, because the settings depend on whether the log exists.
-    LogSettings settings = LogSettings.of(configuration);
+    ShardRuntime opened = assembleShard();
+    opened.listen();
+    return opened;
+  }
+
+  static void checkUpstream(Configuration configuration) throws ConfigException {
     if (configuration.flag("cluster-enabled") && !configuration.text("replicaof").isEmpty()) {
       throw new ConfigException("replicaof directive not allowed in cluster mode");
     }
+  }
+
+  /** Builds the shard without opening its ports or its log. */
+  ShardRuntime assembleShard() throws ConfigException, IOException {
+    // Derived at every start, because the settings depend on whether the log exists.
+    LogSettings settings = LogSettings.of(configuration);
+    checkUpstream(configuration);
     if (dataKeys == null) {
       dataKeys = new DataKeys(configuration.text(DataKeys.DIRECTIVE), settings.log().directory());
     }
@@ -152,7 +163,6 @@ final class DataMember implements MemberRuntime {
       reportToRehearsal(context, opened);
     }
     shard = opened;
-    opened.listen();
     return opened;
   }
 

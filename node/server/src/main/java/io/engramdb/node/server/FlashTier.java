@@ -29,6 +29,17 @@ final class FlashTier implements AutoCloseable {
     this.store = store;
   }
 
+  static void checkSize(Configuration configuration) throws ConfigException {
+    long sizeBytes = configuration.number("flash-size");
+    if (sizeBytes == 0 && configuration.flag("flash-spill-all")) {
+      throw new ConfigException("flash-spill-all needs flash-size");
+    }
+    if (sizeBytes != 0 && sizeBytes < FlashSizing.MIN_SIZE_BYTES) {
+      throw new ConfigException(
+          "flash-size must be 0 or at least " + (FlashSizing.MIN_SIZE_BYTES >> 20) + "mb");
+    }
+  }
+
   /**
    * Opens an empty store.
    *
@@ -41,21 +52,15 @@ final class FlashTier implements AutoCloseable {
       NodeMetrics metrics,
       Runnable onFailure)
       throws ConfigException, IOException {
+    checkSize(configuration);
     long sizeBytes = configuration.number("flash-size");
     Path directory = directory(configuration, log);
     if (sizeBytes == 0) {
-      if (configuration.flag("flash-spill-all")) {
-        throw new ConfigException("flash-spill-all needs flash-size");
-      }
       if (Files.isDirectory(directory)) {
         // Left by a crash before the tier was switched off.
         RocksColdStore.discard(directory);
       }
       return new FlashTier(configuration, budget, null);
-    }
-    if (sizeBytes < FlashSizing.MIN_SIZE_BYTES) {
-      throw new ConfigException(
-          "flash-size must be 0 or at least " + (FlashSizing.MIN_SIZE_BYTES >> 20) + "mb");
     }
     // The reserve applies on any disk: a different mount may still share space with the log.
     FlashSettings settings =

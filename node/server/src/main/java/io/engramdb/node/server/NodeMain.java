@@ -35,6 +35,9 @@ public final class NodeMain {
 
   private static int run(List<String> words, MemberSetting.Role role) {
     ProcessEnd.onUncaught();
+    if (words.contains(ConfigurationCheck.FLAG)) {
+      return ConfigurationCheck.report(words, role);
+    }
     try {
       Configuration configuration = ServerArguments.load(words, System.getenv());
       MemberRuntime member = prepare(configuration, role);
@@ -60,23 +63,11 @@ public final class NodeMain {
     LogOutput.follow(configuration);
     StartupSecurity.apply(configuration);
     HostNames.awaitOwn(configuration);
-    MemberSetting self = LogSettings.of(configuration).self();
-    if (self.role() != role) {
-      throw new ConfigException(otherCommand(self));
-    }
+    ConfigurationCheck.requireRole(configuration, role);
     FirstStart.awaitLog(configuration, () -> false);
     return role == MemberSetting.Role.LOG_VOTER
         ? new VoterMember(configuration, MemberExit.PROCESS)
         : new DataMember(configuration);
-  }
-
-  /** Returns the error for a member that was started with the command of another role. */
-  private static String otherCommand(MemberSetting self) {
-    return switch (self.role()) {
-      case DATA -> self.name() + " is a data node; start it with: engram node";
-      case LOG_VOTER -> self.name() + " is a log-only voter; start it with: engram log-voter";
-      case SNAPSHOTTER -> self.name() + " is a snapshotter; start it with: engram snapshotter";
-    };
   }
 
   /** What a rehearsal does with the nodes that run. */

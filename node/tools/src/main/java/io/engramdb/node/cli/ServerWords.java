@@ -9,6 +9,8 @@ final class ServerWords {
   @Parameters(
       arity = "0..*",
       paramLabel = "FILE --directive VALUE",
-      description = "configuration file, then directives that override it")
+      description =
+          "configuration file, then directives that override it. With --check-config, the server"
+              + " only reports their errors, and does not start")
   List<String> all = new ArrayList<>();
 }

@@ -111,6 +111,7 @@ class LayeringTest {
             "VoterMember",
             "HostedMember",
             "MemberHost",
+            "ConfigurationCheck",
             "NodeMain",
             "HostMain");
     String server = "io/engramdb/node/server/";
