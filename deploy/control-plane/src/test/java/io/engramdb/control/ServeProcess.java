@@ -73,6 +73,12 @@ public final class ServeProcess implements PlaneClient, AutoCloseable {
     process.destroyForcibly().onExit().join();
   }
 
+  /** Sends SIGTERM to the control plane alone, and returns its exit code. */
+  int terminate() {
+    process.destroy();
+    return process.onExit().join().exitValue();
+  }
+
   String output() {
     try {
       return new String(Files.readAllBytes(log), UTF_8);

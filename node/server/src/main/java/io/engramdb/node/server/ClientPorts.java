@@ -136,15 +136,24 @@ final class ClientPorts implements AutoCloseable {
     }
   }
 
-  private Set<Address> addresses() throws IOException {
+  static void requireDistinct(Configuration configuration, long endpointPort) throws IOException {
+    List<Long> ports = List.of(configuration.number("port"), configuration.number("tls-port"));
+    if (ports.getFirst() != 0 && ports.getFirst().equals(ports.getLast())) {
+      throw new IOException("tls-port must differ from port; port 0 turns the plain port off");
+    }
     long sentinelPort = configuration.number("sentinel-port");
-    if (sentinelPort != 0 && ports().contains(sentinelPort)) {
+    if (sentinelPort != 0 && ports.contains(sentinelPort)) {
       throw new IOException("sentinel-port must differ from port and tls-port");
     }
-    long endpointPort = endpoint == null ? 0 : configuration.number("endpoint-port");
-    if (endpointPort != 0 && (ports().contains(endpointPort) || endpointPort == sentinelPort)) {
+    if (endpointPort != 0 && (ports.contains(endpointPort) || endpointPort == sentinelPort)) {
       throw new IOException("endpoint-port must differ from port, tls-port and sentinel-port");
     }
+  }
+
+  private Set<Address> addresses() throws IOException {
+    long sentinelPort = configuration.number("sentinel-port");
+    long endpointPort = endpoint == null ? 0 : configuration.number("endpoint-port");
+    requireDistinct(configuration, endpointPort);
     Set<Address> addresses = new LinkedHashSet<>();
     for (BindAddress bind : BindAddress.of(configuration.words("bind"))) {
       boolean optional = bind.optional();

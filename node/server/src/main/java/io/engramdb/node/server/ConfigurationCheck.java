@@ -24,14 +24,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Finds the errors in a configuration and in the files that it names. It opens no port and changes
- * nothing in the member's directory, so the member may be running.
+ * Finds the errors in a configuration and in the files that it names. It opens no port and writes
+ * none of the member's files, so the member may be running.
  */
 @NullMarked
 final class ConfigurationCheck {
   static final String FLAG = "--check-config";
 
-  private interface Step {
+  private static final Path MEMORY_FILESYSTEM = Path.of("/dev/shm");
+
+  /** A check that fails with one line for each error. */
+  interface Step {
     void run() throws ConfigException, IOException;
   }
 
@@ -45,23 +48,53 @@ final class ConfigurationCheck {
   /** Prints the result for a command line with {@link #FLAG}, and returns the exit code. */
   static int report(List<String> words, MemberSetting.Role role) {
     List<String> settings = words.stream().filter(word -> !word.equals(FLAG)).toList();
+    return report(
+        () -> run(ServerArguments.load(settings, System.getenv()), role, new NodeRuntime(1)));
+  }
+
+  static int report(Step check) {
     try {
-      run(ServerArguments.load(settings, System.getenv()), role);
+      check.run();
       System.out.println("The configuration is valid.");
       return 0;
-    } catch (ConfigException invalid) {
-      System.err.println(invalid.getMessage());
+    } catch (ConfigException | IOException invalid) {
+      System.err.println(Failures.reason(invalid));
       return ProcessEnd.NOT_STARTED;
     }
   }
 
+  /** Checks the members of a shared process. Each error starts with the member's file. */
+  static void runHosted(int shares, Map<Path, List<String>> flagsByFile) throws ConfigException {
+    NodeRuntime node = new NodeRuntime(shares);
+    ConfigErrors errors = new ConfigErrors();
+    flagsByFile.forEach(
+        (file, flags) ->
+            linesOf(() -> runHosted(node, file, flags))
+                .map(line -> line.startsWith(file.toString()) ? line : file + ": " + line)
+                .forEach(line -> errors.add(new ConfigException(line))));
+    errors.throwIfAny();
+  }
+
+  private static void runHosted(NodeRuntime node, Path file, List<String> flags)
+      throws ConfigException, IOException {
+    Configuration member = ServerArguments.load(node.features(), file, flags, System.getenv());
+    LogSettings settings = LogSettings.of(member);
+    node.admit(file, settings);
+    run(member, settings.self().role(), node);
+  }
+
   /** Fails with one line for each error. */
-  static void run(Configuration configuration, MemberSetting.Role role) throws ConfigException {
+  static void run(Configuration configuration, MemberSetting.Role role, NodeRuntime node)
+      throws ConfigException {
     ConfigurationCheck check = new ConfigurationCheck(configuration);
     check.attempt(() -> memberCertificates(requireRole(configuration, role).log()));
+    check.attempt(check::directory);
+    check.attempt(check::logFile);
     if (role != MemberSetting.Role.LOG_VOTER) {
       check.attempt(() -> DataMember.checkUpstream(configuration));
-      check.attempt(() -> new NodeRuntime(1).newBudget(configuration));
+      check.attempt(
+          () -> ClientPorts.requireDistinct(configuration, configuration.number("endpoint-port")));
+      check.attempt(() -> node.newBudget(configuration));
       check.attempt(() -> FlashTier.checkSize(configuration));
       check.attempt(() -> ClusterTrust.secret(configuration));
       check.attempt(check::clientCertificates);
@@ -91,11 +124,46 @@ final class ConfigurationCheck {
   }
 
   private void attempt(Step step) {
+    linesOf(step).forEach(line -> errors.add(new ConfigException(line)));
+  }
+
+  private static Stream<String> linesOf(Step step) {
     try {
       step.run();
+      return Stream.empty();
     } catch (ConfigException | IOException | IllegalArgumentException e) {
-      Failures.reason(e).lines().forEach(line -> errors.add(new ConfigException(line)));
+      return Failures.reason(e).lines();
     }
+  }
+
+  /** A start creates the directory, with any missing parents. */
+  private void directory() throws ConfigException {
+    Path existing = Path.of(configuration.text("dir")).toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    if (!isWritableDirectory(existing)) {
+      throw new ConfigException("dir: " + existing + " is not a writable directory");
+    }
+  }
+
+  private void logFile() throws ConfigException {
+    String name = configuration.text("logfile");
+    if (name.isEmpty()) {
+      return;
+    }
+    Path file = Path.of(name).toAbsolutePath();
+    boolean writable =
+        Files.exists(file)
+            ? Files.isWritable(file) && !Files.isDirectory(file)
+            : isWritableDirectory(file.resolveSibling("."));
+    if (!writable) {
+      throw new ConfigException("logfile: " + file + " cannot be written");
+    }
+  }
+
+  private static boolean isWritableDirectory(Path path) {
+    return Files.isDirectory(path) && Files.isWritable(path);
   }
 
   private void clientCertificates() throws IOException {
@@ -118,11 +186,15 @@ final class ConfigurationCheck {
     }
   }
 
-  private void backups() throws ConfigException {
+  private void backups() throws ConfigException, IOException {
     String store = configuration.text("snapshot-store");
     String window = configuration.text("snapshot-window");
     if (!store.isEmpty()) {
-      StoreDay.parsed("snapshot-store", () -> StoreUrl.parse(store));
+      String keyFile =
+          StoreDay.parsed("snapshot-store", () -> StoreUrl.parse(store)).option(StoreUrl.KEY_FILE);
+      if (keyFile != null) {
+        KeyRing.read(Path.of(keyFile), StoreUrl.KEY_FILE);
+      }
       if (!window.isEmpty()) {
         StoreDay.parsed("snapshot-window", () -> SnapshotWindow.parse(window));
       }
@@ -136,15 +208,19 @@ final class ConfigurationCheck {
     }
   }
 
-  /** Only an assembled shard knows all commands. This one gets none of the member's files. */
+  /** Only an assembled shard knows all commands. This one gets an empty directory. */
   private CommandTable commands() throws ConfigException, IOException {
-    Path scratch = Files.createTempDirectory("engram-check");
+    Path scratch =
+        isWritableDirectory(MEMORY_FILESYSTEM)
+            ? Files.createTempDirectory(MEMORY_FILESYSTEM, "engram-check")
+            : Files.createTempDirectory("engram-check");
     List<String> flags =
         List.of(
-            "--dir",
-            scratch.toString(),
-            "--cluster-enabled",
-            configuration.text("cluster-enabled"));
+            "--dir=" + scratch,
+            "--cluster-enabled=" + configuration.text("cluster-enabled"),
+            // The defaults would cause warnings that are not about the checked member.
+            "--maxmemory=1mb",
+            "--maxclients=1");
     DataMember member = new DataMember(ServerArguments.load(flags, Map.of()));
     try {
       return member.assembleShard().durable().shard().commandTable();

@@ -10,8 +10,11 @@ import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** The process that hosts members of several shards, from its file to its exit code. */
 public final class HostMain {
@@ -73,6 +76,29 @@ public final class HostMain {
       ProcessEnd.notStarted(refused);
     }
     return ProcessEnd.NOT_STARTED;
+  }
+
+  /**
+   * Prints the errors of a host file and its members, and returns the exit code.
+   *
+   * @param data null unless the path is a bundle
+   */
+  public static int check(Path path, @Nullable Path data) {
+    return ConfigurationCheck.report(
+        () -> {
+          Map<Path, List<String>> flags = new LinkedHashMap<>();
+          if (data == null) {
+            HostFile host = HostFile.read(path);
+            host.members().forEach(member -> flags.put(member, List.of()));
+            ConfigurationCheck.runHosted(host.shards(), flags);
+          } else {
+            BundleFiles bundle = new BundleFiles(path);
+            for (Path member : bundle.members()) {
+              flags.put(member, bundle.flags(member, data));
+            }
+            ConfigurationCheck.runHosted(flags.size(), flags);
+          }
+        });
   }
 
   private static void onShutdown(Runnable stop) {

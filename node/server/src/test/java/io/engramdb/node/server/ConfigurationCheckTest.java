@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,11 @@ class ConfigurationCheckTest {
     "tls-cluster yes;tls-cert-file absent;tls-key-file absent;tls-ca-cert-file absent, absent",
     "data-key-file absent, data-key-file",
     "snapshot-store ftp://backups, snapshot-store",
+    "snapshot-store file:/backups?key-file=absent, key-file",
+    "sentinel-port 6379, sentinel-port",
+    "tls-port 6379;tls-cert-file absent;tls-key-file absent, tls-port must differ",
+    "dir /dev/null/data, dir: /dev/null",
+    "logfile absent/engram.log, logfile",
     "aclfile absent, absent",
     "user app on +gett, user app",
     "rename-command flushal x, rename-command"
@@ -58,6 +64,21 @@ class ConfigurationCheckTest {
     assertEquals(2, errors(directory, "flash-size 1mb;data-key-file absent").lines().count());
   }
 
+  @Test
+  void aHostNamesTheFileOfEachWrongMember(@TempDir Path directory) throws IOException {
+    Path good = write(Files.createDirectory(directory.resolve("a")), "");
+    Path bad = write(Files.createDirectory(directory.resolve("b")), "flash-size 1mb");
+    Path host = directory.resolve("host.conf");
+    assertEquals(0, HostMain.check(Files.writeString(host, "shards 1\nmember " + good), null));
+    assertEquals(1, HostMain.check(Files.writeString(host, "shards 1\nmember " + bad), null));
+    ConfigException errors =
+        assertThrows(
+            ConfigException.class,
+            () -> ConfigurationCheck.runHosted(1, Map.of(good, List.of(), bad, List.of())));
+    assertEquals(bad + ": flash-size must be 0 or at least 16mb", errors.getMessage());
+    assertEquals(Set.of("a", "b", "host.conf"), Set.of(directory.toFile().list()));
+  }
+
   private static String errors(Path directory, String text) {
     return String.valueOf(
         assertThrows(
@@ -65,7 +86,7 @@ class ConfigurationCheckTest {
                 () ->
                     ConfigurationCheck.run(
                         ServerArguments.load(List.of(write(directory, text).toString()), Map.of()),
-                        MemberSetting.Role.DATA))
+                        MemberSetting.Role.DATA, new NodeRuntime(1)))
             .getMessage());
   }
 

@@ -31,10 +31,16 @@ final class HostCommand implements Callable<Integer> {
   @Option(names = "--dir", paramLabel = "DIR", description = "data directory of a bundle")
   @Nullable Path data;
 
+  @Option(names = "--check-config", description = "only report the configuration's errors")
+  boolean checkConfig;
+
   @Override
   public Integer call() throws CliException {
     if (data == null && Files.isDirectory(file)) {
       throw new CliException("a bundle needs --dir, the directory for its data");
+    }
+    if (checkConfig) {
+      return HostMain.check(file, data);
     }
     return data == null ? HostMain.run(file) : HostMain.runBundle(new BundleFiles(file), data);
   }
