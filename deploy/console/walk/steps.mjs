@@ -1,3 +1,4 @@
+import * as autoscaling from "./autoscaling.mjs";
 import * as forms from "./forms.mjs";
 import * as hotkeys from "./hotkeys.mjs";
 import * as inspection from "./inspection.mjs";
@@ -37,4 +38,5 @@ export const steps = [
   lifecycle.uploadBadRdb,
   inspection.viewActivity,
   ...forms.steps,
+  ...autoscaling.steps,
 ];

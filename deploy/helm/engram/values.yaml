@@ -46,6 +46,7 @@ pod:
 
 # Clusters to create in the release's namespace: a name, and the spec of an EngramCluster.
 #   shop: {shards: 2, size: {memory: 4Gi}}
+#   cart: {shards: 1, autoscaling: {maxShards: 8}}
 clusters: {}
 
 # The MemoryDB API and the web console, for clusters in the release's namespace.

@@ -21,7 +21,7 @@ const SOURCES: Option[] = [
 
 function toneOf(name: string): Tone {
   if (name.endsWith("Failed")) return "bad";
-  if (name.endsWith("Unavailable")) return "warning";
+  if (/(Unavailable|Held)$/.test(name)) return "warning";
   return /(Complete|Recovered)$/.test(name) ? "good" : "neutral";
 }
 

@@ -50,6 +50,15 @@ export interface Cluster extends Named {
   AutoMinorVersionUpgrade: boolean;
 }
 
+export interface ScalingPolicy {
+  MinShards: number;
+  MaxShards: number;
+  MemoryPercent: number;
+  LoadPercent: number;
+  ScaleOutSeconds: number;
+  ScaleInSeconds: number;
+}
+
 export interface Member {
   Name: string;
   MemberName: string;
@@ -227,6 +236,11 @@ export interface Responses extends Listings {
     CaFile?: string;
     CaCertificate?: string;
     Shards: ShardHealth[];
+  };
+  DescribeAutoscalingPolicy: {
+    Policy?: ScalingPolicy;
+    LastDecision?: { Date: number; Message: string };
+    UnavailableReason?: string;
   };
   DescribeRestoreWindow: { EarliestTime?: number; LatestTime?: number };
   DescribeEvents: Paged & {

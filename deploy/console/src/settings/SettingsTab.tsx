@@ -4,6 +4,7 @@ import { plural } from "../text/format";
 import { Card } from "../ui/Card";
 import { Copyable } from "../ui/Copyable";
 import { Facts } from "../ui/Facts";
+import { AutoscalingCard } from "./AutoscalingCard";
 import { EditSettingsDialog } from "./EditSettingsDialog";
 import { TagsCard } from "./TagsCard";
 
@@ -45,6 +46,7 @@ export function SettingsTab() {
           }}
         />
       </Card>
+      <AutoscalingCard cluster={cluster} />
       <TagsCard arn={cluster.ARN} />
     </>
   );

@@ -26,6 +26,7 @@ subjects:
 - {apiGroups: [engramdb.io], resources: [engramclusters], verbs: [get, list, watch, patch]}
 - {apiGroups: [engramdb.io], resources: [engramclusters/status], verbs: [patch]}
 - {apiGroups: [apps], resources: [statefulsets], verbs: [get, list, create, patch, delete]}
+- {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [list]}
 - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list, create, patch, delete]}
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create, patch, delete]}
 - {apiGroups: [""], resources: [pods], verbs: [get, list, create, delete]}

@@ -9,6 +9,7 @@ import io.engramdb.control.audit.RefusedCallers;
 import io.engramdb.control.auth.AccessKeyActions;
 import io.engramdb.control.auth.AccessKeys;
 import io.engramdb.control.auth.CredentialsFile;
+import io.engramdb.control.autoscaling.AutoscalingActions;
 import io.engramdb.control.cluster.ClusterChanges;
 import io.engramdb.control.cluster.ClusterCreation;
 import io.engramdb.control.cluster.ClusterLocator;
@@ -17,6 +18,7 @@ import io.engramdb.control.cluster.ClusterValidator;
 import io.engramdb.control.cluster.ClusterViews;
 import io.engramdb.control.cluster.NodeTypes;
 import io.engramdb.control.cluster.RegionalOperations;
+import io.engramdb.control.cluster.ShardChanges;
 import io.engramdb.control.diagnosis.DiagnosisActions;
 import io.engramdb.control.event.Events;
 import io.engramdb.control.event.Outbox;
@@ -80,6 +82,7 @@ public final class ControlPlane implements AutoCloseable {
   private final History history;
   private final DiagnosisActions diagnosis;
   private final ClusterJobs.Services services;
+  private final AutoscalingActions autoscaling;
 
   /** Opens the directory. Actions work at once; their operations wait for {@link #start}. */
   public static ControlPlane open(PlaneSettings settings, Clock clock) throws IOException {
@@ -130,11 +133,13 @@ public final class ControlPlane implements AutoCloseable {
             clock);
     store.atomically(this::registerResourceActions);
     store.atomically(() -> ClusterJobs.recordSettledPolicies(resources));
-    registerClusterActions(
+    ClusterChanges changes = registerClusterActions(
         stores,
         new Memberships(resources, settings.region()),
         new NodeTypes(
             requireNonNullElse(settings.nodeTypes(), directory.resolve("node-types.conf"))));
+    autoscaling = new AutoscalingActions(resources, handles, new ShardChanges(changes), events);
+    autoscaling.register(api);
   }
 
   private static Platform platform(
@@ -173,7 +178,7 @@ public final class ControlPlane implements AutoCloseable {
     UnsupportedActions.register(api);
   }
 
-  private void registerClusterActions(
+  private ClusterChanges registerClusterActions(
       BackupStores stores, Memberships memberships, NodeTypes nodeTypes) {
     ClusterValidator validator = new ClusterValidator(resources, nodeTypes);
     ClusterViews views = new ClusterViews(resources, handles, services.updates(), tags);
@@ -203,12 +208,14 @@ public final class ControlPlane implements AutoCloseable {
     diagnosis.register(api);
     new MultiRegionActions(resources, memberships, new RegionalOperations(changes, queries), tags)
         .register(api);
+    return changes;
   }
 
   /** Starts the background jobs, which resume whatever the store lists as unfinished. */
   public void start() {
     new ClusterJobs(services, workers).start();
     services.snapshots().start(workers);
+    autoscaling.start(workers);
     history.start(workers, retentionClock);
     workers.repeatForEach(
         "notify",

@@ -129,6 +129,9 @@ public record ClusterChanges(
     if (cluster.shape().equals(old.shape())) {
       return cluster;
     }
+    if (cluster.shape().shards() != old.shape().shards()) {
+      requireWithinAutoscaling(cluster);
+    }
     // A change that keeps failing can be replaced, for example by the previous size.
     if (!(old.operation() instanceof Operation.Reshape) || old.failure() == null) {
       resources.idleCluster(old.name());
@@ -140,6 +143,16 @@ public record ClusterChanges(
             old.shape(),
             old.operation() instanceof Operation.Reshape replaced ? replaced.inForce() : null,
             false));
+  }
+
+  private void requireWithinAutoscaling(Cluster cluster) {
+    try {
+      resources
+          .autoscalingOf(cluster)
+          .ifPresent(each -> each.policy().requireAllows(cluster.shape().shards()));
+    } catch (AdminException e) {
+      throw ApiException.invalidCombination("Cluster " + cluster.name() + ": " + e.getMessage() + ".");
+    }
   }
 
   Object update(Update request) {

@@ -32,7 +32,7 @@ public record RegionalOperations(ClusterChanges changes, ClusterQueries queries)
     changes.update(request(cluster, change));
   }
 
-  private static ClusterChanges.Update request(Cluster cluster, Change change) {
+  static ClusterChanges.Update request(Cluster cluster, Change change) {
     Integer shards = change.shards();
     return new ClusterChanges.Update(
         cluster.name(),

@@ -309,6 +309,7 @@ final class ClusterController {
               resources.serviceUpdates().delete(cluster.name());
               resources.policyChanges().delete(cluster.name());
               resources.appliedPolicies().delete(cluster.name());
+              resources.autoscaling().delete(cluster.name());
               resources.nodeNames().delete(cluster.name());
               resources.regionalClusters().delete(cluster.name());
               resources.clusters().delete(cluster.name());

@@ -43,6 +43,14 @@ public record Resources(
     return new Table<>(store, "AppliedPolicy", AppliedPolicy.class);
   }
 
+  public Table<Autoscaling> autoscaling() {
+    return new Table<>(store, "Autoscaling", Autoscaling.class);
+  }
+
+  public Optional<Autoscaling> autoscalingOf(Cluster cluster) {
+    return autoscaling().find(cluster.name()).filter(each -> each.clusterId().equals(cluster.id()));
+  }
+
   public Table<NodeNames> nodeNames() {
     return new Table<>(store, "NodeNames", NodeNames.class);
   }

@@ -8,6 +8,7 @@ import io.engramdb.snapshot.objects.StoreUrl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,9 @@ public interface ClusterDriver {
    * Returns the desired shape, which other tools can change too, in place of the one last known.
    */
   Cluster.Shape shape(Cluster.Shape known);
+
+  /** Names another autoscaler that decides the number of shards, if there is one. */
+  Optional<String> otherAutoscaler();
 
   /** Makes one pass that restarts crashed members and replaces lost ones. */
   void heal();

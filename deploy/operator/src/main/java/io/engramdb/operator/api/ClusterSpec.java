@@ -6,12 +6,15 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import io.fabric8.kubernetes.model.annotation.SpecReplicas;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +25,14 @@ import org.jspecify.annotations.Nullable;
  * unset, so that an earlier operator can read the inventory after a rollback.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@ValidationRule(
+    value = "!has(self.autoscaling) || self.shards <= self.autoscaling.maxShards",
+    message = "shards must not exceed autoscaling.maxShards")
 public record ClusterSpec(
     @JsonPropertyDescription("The members' image. Default: the operator's.") String image,
-    @JsonPropertyDescription("Default: 1.") @Min(1) @Max(500) Integer shards,
+    @JsonPropertyDescription("With autoscaling, the minimum.") @Default("1") @SpecReplicas @Min(1) @Max(500) Integer shards,
+    @JsonPropertyDescription("Adds and removes shards with the data and the load.")
+        @Nullable Autoscaling autoscaling,
     @JsonPropertyDescription("Replicas per shard. Default: 2.") @Min(0) @Max(8) Integer replicas,
     @JsonPropertyDescription("With no replicas, also omit the log voters.") boolean singleNode,
     @JsonPropertyDescription("Resources of each data node.") Size size,
@@ -66,6 +74,18 @@ public record ClusterSpec(
   /** Builds a spec from the fields that a manifest would have. */
   public static ClusterSpec of(Map<String, ?> fields) {
     return JSON.convertValue(fields, ClusterSpec.class);
+  }
+
+  /** Returns the spec with exactly this many shards, and no autoscaling. */
+  public ClusterSpec withFixedShards(int count) {
+    return new ClusterSpec(image, count, null, replicas, singleNode, size, dataTiering, zones, tls, encryption, authentication, users, parameters, backup, restore, regions, network, pod, deletion);
+  }
+
+  /** Returns the spec to store for a cluster that has this many shards. */
+  public ClusterSpec resolveShards(int present) {
+    return autoscaling == null
+        ? this
+        : withFixedShards(Math.clamp(present, shards, autoscaling.maxShards()));
   }
 
   private static <T> T orDefaults(@Nullable T value, Class<T> type) {

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.model.annotation.LabelSelector;
+import io.fabric8.kubernetes.model.annotation.StatusReplicas;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +14,11 @@ import java.util.Optional;
 public record ClusterState(
     long observedGeneration,
     String clusterId,
-    int shards,
+    @StatusReplicas int shards,
+    @JsonPropertyDescription("One pod of each shard, while a HorizontalPodAutoscaler needs it.")
+        @LabelSelector
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        String selector,
     int zoneFailuresTolerated,
     String endpoint,
     List<Condition> conditions,
@@ -29,6 +35,7 @@ public record ClusterState(
   public static final String JOINING = "Joining";
 
   public ClusterState {
+    selector = requireNonNullElse(selector, "");
     conditions = requireNonNullElse(conditions, List.of());
     members = requireNonNullElse(members, List.of());
     regions = requireNonNullElse(regions, List.of());

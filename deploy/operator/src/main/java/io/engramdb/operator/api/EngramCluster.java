@@ -1,6 +1,7 @@
 package io.engramdb.operator.api;
 
 import io.fabric8.crd.generator.annotation.AdditionalPrinterColumn;
+import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.client.CustomResource;
@@ -29,6 +30,13 @@ import java.util.Map;
     jsonPath = ".status.conditions[?(@.type=='Ready')].reason")
 public final class EngramCluster extends CustomResource<ClusterSpec, ClusterState>
     implements Namespaced {
+  /** The scale subresource cannot be read without {@code spec.shards}. */
+  @Default("{}")
+  @Override
+  public ClusterSpec getSpec() {
+    return super.getSpec();
+  }
+
   @Override
   protected ClusterSpec initSpec() {
     return ClusterSpec.of(Map.of());

@@ -3,6 +3,7 @@ package io.engramdb.operator.controller;
 import io.engramdb.node.admin.AdminException;
 import io.engramdb.node.orchestration.Reconciler;
 import io.engramdb.node.orchestration.Step;
+import io.engramdb.node.orchestration.autoscale.ScalingEvent;
 import io.engramdb.operator.api.ClusterSpec;
 import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
@@ -31,6 +32,8 @@ final class ClusterSession implements AutoCloseable {
   private final RegionMembership regions;
   private final Reconciler reconciler;
   private final SilentMachines silentMachines;
+  private final ShardScaling scaling;
+  private final ScaleSelector selector;
   private Duration delay = IDLE;
 
   ClusterSession(ClusterObjects objects, OperatorSettings settings) {
@@ -46,6 +49,8 @@ final class ClusterSession implements AutoCloseable {
     provisioner = new KubernetesProvisioner(store, workloads, connections);
     policy = new AccessPolicy(store, secrets, connections, publisher);
     silentMachines = new SilentMachines(SilentMachines::isSilent, publisher::unreachable);
+    scaling = new ShardScaling(store, connections, admission);
+    selector = new ScaleSelector(objects);
     reconciler =
         new Reconciler(provisioner, connections, publisher, Integer.MAX_VALUE, System::nanoTime);
   }
@@ -77,11 +82,11 @@ final class ClusterSession implements AutoCloseable {
       report.refused(new Finding("Deferred", e.getMessage()));
     }
     boolean exists = store.exists() && store.get().owner().equals(objects.uid());
-    publisher.status(resource, exists ? converge(report) : report.withoutMembers());
+    publisher.status(resource, exists ? converge(resource.getSpec(), report) : report.withoutMembers());
     return delay;
   }
 
-  private ClusterState converge(StatusReport report) {
+  private ClusterState converge(ClusterSpec spec, StatusReport report) {
     Problems problems = report.problems;
     // First, because a query of a member on a dead machine takes long to fail.
     problems.attempt(() -> silentMachines.withdraw(workloads.all(store.get()), Instant.now()));
@@ -99,7 +104,17 @@ final class ClusterSession implements AutoCloseable {
     if (regions.isChanging() && delay.equals(IDLE)) {
       delay = WAITING;
     }
-    return report.of(store.get(), workloads.all(store.get()), connections.latest());
+    problems.attempt(() -> scaling.poll(spec, report).ifPresent(each -> announce(each, report)));
+    problems.attempt(selector::refresh);
+    return report.of(store.get(), workloads.all(store.get()), connections.latest(), selector.isNeeded());
+  }
+
+  private void announce(ScalingEvent decision, StatusReport report) {
+    publisher.decision(decision);
+    if (decision.kind() != ScalingEvent.Kind.HOLD) {
+      report.progressing("Reconciling", decision.message());
+      delay = NEXT_STEP;
+    }
   }
 
   private void diagnoseStorage(StatusReport report) {

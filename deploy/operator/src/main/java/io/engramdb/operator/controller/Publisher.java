@@ -2,6 +2,7 @@ package io.engramdb.operator.controller;
 
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
+import io.engramdb.node.orchestration.autoscale.ScalingEvent;
 import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
 import io.engramdb.operator.api.RegionStatus;
@@ -43,6 +44,18 @@ record Publisher(ClusterObjects objects) implements Progress {
     } catch (KubernetesClientException e) {
       message("cannot take " + name + " out of the Services: " + Problems.describe(e));
     }
+  }
+
+  void decision(ScalingEvent decision) {
+    event(
+        decision.kind() == ScalingEvent.Kind.HOLD ? "Warning" : "Normal",
+        new Finding(
+            switch (decision.kind()) {
+              case SCALE_OUT -> "AutoscalingOut";
+              case SCALE_IN -> "AutoscalingIn";
+              case HOLD -> "AutoscalingHeld";
+            },
+            decision.message()));
   }
 
   void driftRepaired(String setting) {

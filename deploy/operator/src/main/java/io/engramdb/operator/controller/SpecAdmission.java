@@ -79,14 +79,24 @@ final class SpecAdmission {
     };
   }
 
-  private void accept(ClusterSpec spec) {
+  /** Checks and stores the autoscaler's number of shards, as for a changed spec. */
+  void scale(int shards) {
+    Desired old = store.get().desired();
+    change(
+        store.get(),
+        new Desired(old.spec().withFixedShards(shards), old.image(), old.zones(), old.defaults()));
+  }
+
+  private void accept(ClusterSpec requested) {
     // A resource that is created again continues with the volumes of its predecessor, if any.
     boolean continues =
         store.exists() && (store.get().owner().equals(objects.uid()) || workloads.hasVolumes());
     if (continues) {
       store.put(store.get().ownedBy(objects.uid()));
     }
-    SpecCheck.values(spec);
+    SpecCheck.values(requested);
+    boolean started = continues && store.get().roster().hasStarted();
+    ClusterSpec spec = requested.resolveShards((started ? store.get().spec() : requested).shards());
     RegionsCheck.values(spec, objects.names().cluster());
     String image = spec.image().isEmpty() ? settings.image() : spec.image();
     Zones available = new Zones(objects.client(), spec.pod());

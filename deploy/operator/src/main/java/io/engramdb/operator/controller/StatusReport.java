@@ -57,12 +57,20 @@ final class StatusReport {
     progress = Optional.of(new Finding(reason, message));
   }
 
-  ClusterState withoutMembers() {
-    return new ClusterState(
-        resource.getMetadata().getGeneration(), "", 0, 0, "", conditions(), List.of(), List.of());
+  boolean isRefused() {
+    return refusal.isPresent();
   }
 
-  ClusterState of(Inventory inventory, List<Workload> workloads, ObservedCluster cluster) {
+  boolean isProgressing() {
+    return progress.isPresent();
+  }
+
+  ClusterState withoutMembers() {
+    return new ClusterState(
+        resource.getMetadata().getGeneration(), "", 0, "", 0, "", conditions(), List.of(), List.of());
+  }
+
+  ClusterState of(Inventory inventory, List<Workload> workloads, ObservedCluster cluster, boolean withSelector) {
     Map<String, ObservedMember> answers =
         cluster.shards().stream()
             .flatMap(shard -> shard.members().stream())
@@ -89,14 +97,17 @@ final class StatusReport {
             workloads.stream()
                 .flatMap(each -> problem(each, answers.get(each.member().name())).stream())
                 .toList());
+    List<ClusterState.Member> members =
+        workloads.stream().map(each -> member(each, answers.get(each.member().name()))).toList();
     return new ClusterState(
         resource.getMetadata().getGeneration(),
         inventory.clusterId(),
         serving.size(),
+        withSelector ? ScaleSelector.of(inventory.names(), members) : "",
         ClusterStatus.of(cluster, Instant.now()).zoneFailuresTolerated(),
         inventory.site().host(inventory.names().endpointService()) + ":" + Ports.CLIENT,
         conditions(),
-        workloads.stream().map(each -> member(each, answers.get(each.member().name()))).toList(),
+        members,
         regions.map(RegionReport::regions).orElse(List.of()));
   }
 

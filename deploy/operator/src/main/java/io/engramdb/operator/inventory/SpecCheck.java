@@ -50,6 +50,7 @@ public final class SpecCheck {
         .ifPresent(keys -> matches("encryption.keySecret", keys.keySecret(), OBJECT_NAME));
     require(
         spec.pod().userIds().matches("|Fixed|Platform"), "pod.userIds must be Fixed or Platform");
+    Optional.ofNullable(spec.autoscaling()).ifPresent(limits -> limits.policy(spec.shards()));
     network(spec.network());
     Parameters.of(spec, Defaults.ORIGINAL).checkTogether();
     users(spec.users());

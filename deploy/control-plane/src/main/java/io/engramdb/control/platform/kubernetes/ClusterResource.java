@@ -42,6 +42,13 @@ record ClusterResource(KubernetesApi api, Names names) {
     return inventory().map(Inventory::spec);
   }
 
+  /** Replaces the minimum of a spec with autoscaling by the operator's number of shards. */
+  ClusterSpec inForce(ClusterSpec spec) {
+    return spec.autoscaling() == null
+        ? spec
+        : spec.withFixedShards(acceptedSpec().orElse(spec).shards());
+  }
+
   /** Returns what the operator has chosen where the spec is silent. */
   Defaults defaults() {
     return inventory().map(found -> found.desired().defaults()).orElse(Defaults.ORIGINAL);

@@ -73,12 +73,12 @@ record ClusterSpecs(
   }
 
   /** Returns the merge patch that takes any {@link #changes} back. */
-  static ObjectNode rollback(ClusterSpec accepted) {
+  static ObjectNode rollback(ClusterSpec current, ClusterSpec accepted) {
     ObjectNode fields = JSON.valueToTree(accepted);
     ObjectNode patch = noFields();
     List.of("shards", "replicas", "singleNode", "zones", "size", "dataTiering", "backup")
         .forEach(name -> patch.set(name, fields.get(name)));
-    return patch;
+    return current.autoscaling() == null ? patch : patch.without("shards");
   }
 
   /** Leaves an equivalent size as it is written, because a changed one restarts every member. */
@@ -95,9 +95,11 @@ record ClusterSpecs(
 
   private void writeLayout(ObjectNode spec, ClusterSpec current, Cluster cluster) {
     Cluster.Shape shape = cluster.shape();
-    spec.put("shards", shape.shards())
-        .put("replicas", shape.replicas())
-        .put("singleNode", shape.singleNode());
+    // With the operator's autoscaling, the field is the user's minimum.
+    if (current.autoscaling() == null) {
+      spec.put("shards", shape.shards());
+    }
+    spec.put("replicas", shape.replicas()).put("singleNode", shape.singleNode());
     String group = cluster.site().subnetGroup();
     if (group != null && !group.equals(SubnetGroup.DEFAULT.name())) {
       ArrayNode zones = spec.putArray("zones");

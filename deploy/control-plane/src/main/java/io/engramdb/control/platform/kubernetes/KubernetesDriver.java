@@ -117,7 +117,14 @@ final class KubernetesDriver implements ClusterDriver {
   /** Only the operator can tell whether the data fits, so {@link #update} may still fail. */
   @Override
   public void check(Cluster cluster) {
-    SpecCheck.values(specs.updated(spec(), resource.defaults(), cluster));
+    ClusterSpec current = spec();
+    if (current.autoscaling() != null
+        && resource.inForce(current).shards() != cluster.shape().shards()) {
+      throw new AdminException(
+          Reason.FAILED_PRECONDITION,
+          "The operator scales this cluster. Change shards or autoscaling in its spec.");
+    }
+    SpecCheck.values(specs.updated(current, resource.defaults(), cluster));
   }
 
   @Override
@@ -174,7 +181,7 @@ final class KubernetesDriver implements ClusterDriver {
     } catch (AdminException e) {
       if (e.reason() == Reason.INVALID_ARGUMENT) {
         // The operator would otherwise apply the refused spec as soon as the data fits.
-        resource.acceptedSpec().map(ClusterSpecs::rollback).ifPresent(resource::merge);
+        resource.acceptedSpec().map(accepted -> ClusterSpecs.rollback(current, accepted)).ifPresent(resource::merge);
       }
       throw e;
     }
@@ -195,8 +202,20 @@ final class KubernetesDriver implements ClusterDriver {
     return resource
         .find()
         .filter(found -> isOwn(found.getSpec()) && Conditions.holds(found, ClusterState.ACCEPTED))
-        .map(found -> ClusterSpecs.shape(found.getSpec(), resource.defaults(), known))
+        .map(found -> ClusterSpecs.shape(resource.inForce(found.getSpec()), resource.defaults(), known))
         .orElse(known);
+  }
+
+  @Override
+  public Optional<String> otherAutoscaler() {
+    Optional<EngramCluster> found = resource.find();
+    if (found.map(each -> each.getSpec().autoscaling()).isPresent()) {
+      return Optional.of("the field autoscaling of " + resource.description());
+    }
+    return found
+        .map(EngramCluster::getStatus)
+        .filter(status -> !status.selector().isEmpty())
+        .map(_ -> "a HorizontalPodAutoscaler");
   }
 
   /** Kubernetes restarts members, and the operator replaces them. */

@@ -127,7 +127,7 @@ public final class KubernetesPlatform implements Platform {
           "InvalidClusterStateFault",
           "The operator has not accepted the spec of " + resource.description() + ".");
     }
-    ClusterSpec spec = found.getSpec();
+    ClusterSpec spec = orUnavailable(() -> resource.inForce(found.getSpec()));
     return new Found(
         settings.namespace() + "/" + name,
         address(name),

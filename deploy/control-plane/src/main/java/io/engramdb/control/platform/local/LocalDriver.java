@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts the reconciler of a local cluster. */
@@ -123,6 +124,11 @@ final class LocalDriver implements ClusterDriver {
   @Override
   public Cluster.Shape shape(Cluster.Shape known) {
     return LocalSettings.shape(local.settings(), known);
+  }
+
+  @Override
+  public Optional<String> otherAutoscaler() {
+    return Optional.empty();
   }
 
   @Override
