@@ -1,11 +1,13 @@
 import { OPERATION_TIMEOUT_MS } from "./browser.mjs";
 
+const CONFIRMATION = { "Type elastic to confirm": "elastic" };
+
 const card = (ui) => ui.page.getByRole("region", { name: "Autoscaling", exact: true });
 
 async function setLimits(ui, button, shards) {
   const limits = { "Minimum shards": `${shards}`, "Maximum shards": `${shards}` };
   const delays = { "Add after (seconds)": "5", "Remove after (seconds)": "5" };
-  await ui.submitDialog(button, { ...limits, ...delays }, card(ui));
+  await ui.submitDialog(button, { ...limits, ...delays, ...CONFIRMATION }, card(ui));
   await ui.page
     .getByText(new RegExp(`^${shards} shards? ×`))
     .waitFor({ timeout: OPERATION_TIMEOUT_MS });
@@ -25,7 +27,7 @@ async function scaleByPolicy(ui) {
   await ui.awaitStatus();
   await ui.open("/clusters/elastic/settings");
   await ui.button("Turn on", card(ui)).click();
-  await ui.fill({ "Minimum shards": "9", "Maximum shards": "8" }, ui.dialog);
+  await ui.fill({ "Minimum shards": "9", "Maximum shards": "8", ...CONFIRMATION }, ui.dialog);
   await ui.button("Save", ui.dialog).click();
   await ui.see("the maximum number of shards must be from 9", ui.dialog);
   await ui.button("Cancel", ui.dialog).click();

@@ -64,6 +64,7 @@ export function AutoscalingCard({ cluster }: { cluster: Cluster }) {
             label={Policy ? "Edit policy" : "Turn on"}
             title={`Autoscaling of ${cluster.Name}`}
             submit="Save"
+            confirm={cluster.Name}
             unavailable={UnavailableReason}
             done="Policy saved"
             onSubmit={save}

@@ -133,11 +133,12 @@ public final class ControlPlane implements AutoCloseable {
             clock);
     store.atomically(this::registerResourceActions);
     store.atomically(() -> ClusterJobs.recordSettledPolicies(resources));
-    ClusterChanges changes = registerClusterActions(
-        stores,
-        new Memberships(resources, settings.region()),
-        new NodeTypes(
-            requireNonNullElse(settings.nodeTypes(), directory.resolve("node-types.conf"))));
+    ClusterChanges changes =
+        registerClusterActions(
+            stores,
+            new Memberships(resources, settings.region()),
+            new NodeTypes(
+                requireNonNullElse(settings.nodeTypes(), directory.resolve("node-types.conf"))));
     autoscaling = new AutoscalingActions(resources, handles, new ShardChanges(changes), events);
     autoscaling.register(api);
   }

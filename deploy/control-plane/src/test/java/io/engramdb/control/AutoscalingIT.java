@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.orchestration.autoscale.ScalingPolicy;
+import io.engramdb.node.orchestration.local.ClusterDirectory;
+import io.engramdb.node.orchestration.local.LocalAutoscaling;
+import io.engramdb.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +23,8 @@ class AutoscalingIT {
   private static final int KEYS = 3500;
   private static final int KEPT = 200;
   private static final String VALUE = "v".repeat(10_000);
+  private static final String THREE_SHARDS =
+      "{ClusterName:'shop', ShardConfiguration:{ShardCount:3}}";
 
   @Test
   void growsAcrossACrashOfTheControlPlaneAndShrinksAfterDeletions(@TempDir Path directory)
@@ -30,10 +36,7 @@ class AutoscalingIT {
           "PutAutoscalingPolicy",
           "{ClusterName:'shop', MinShards:1, MaxShards:2, MemoryPercent:10, LoadPercent:90,"
               + " ScaleOutSeconds:5, ScaleInSeconds:5}");
-      String refusal =
-          serve
-              .refusal("UpdateCluster", "{ClusterName:'shop', ShardConfiguration:{ShardCount:3}}")
-              .getMessage();
+      String refusal = serve.refusal("UpdateCluster", THREE_SHARDS).getMessage();
       assertTrue(refusal.contains("autoscaling keeps 1 to 2 shards"), refusal);
 
       try (RedisClusterClient client = serve.connect("shop")) {
@@ -64,6 +67,30 @@ class AutoscalingIT {
       serve.createCluster("shop", "");
       assertFalse(serve.call("DescribeAutoscalingPolicy", "{ClusterName:'shop'}").has("Policy"));
       serve.awaitCluster("shop", "available");
+    }
+  }
+
+  @Test
+  void anAdoptedClusterKeepsItsOwnPolicy(@TempDir Path directory) throws IOException {
+    Path cluster = directory.resolve("shop");
+    try (ServeProcess serve = ServeProcess.start(directory.resolve("plane"))) {
+      String port = "--port=" + FreePorts.consecutive(10);
+      serve.engram("up", "--dir=" + cluster, port, "--single-node", "--heap=256m").orFail();
+      LocalAutoscaling own = new LocalAutoscaling(new ClusterDirectory(cluster));
+      own.turnOn(ScalingPolicy.of(1, 2));
+      serve.call("AdoptCluster", "{ClusterName:'shop', Directory:'%s'}".formatted(cluster));
+      serve.awaitCluster("shop", "available");
+
+      String policy = "{ClusterName:'shop', MinShards:1, MaxShards:4}";
+      String refusal = serve.refusal("PutAutoscalingPolicy", policy).getMessage();
+      assertTrue(refusal.contains("engram up --autoscale"), refusal);
+      refusal = serve.refusal("UpdateCluster", THREE_SHARDS).getMessage();
+      assertTrue(refusal.contains("keeps 1 to 2 shards"), refusal);
+
+      own.turnOff();
+      assertEquals(4, serve.call("PutAutoscalingPolicy", policy).at("/Policy/MaxShards").asInt());
+    } finally {
+      PlaneClient.stopCluster(cluster);
     }
   }
 

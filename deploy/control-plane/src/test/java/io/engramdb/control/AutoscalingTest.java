@@ -59,7 +59,8 @@ class AutoscalingTest {
           plane.call("DescribeEvents", "{SourceName:'shop'}").findValuesAsText("Name"));
 
       plane.call(
-          "CreateMultiRegionCluster", "{MultiRegionClusterNameSuffix:'g', NodeType:'db.t4g.small'}");
+          "CreateMultiRegionCluster",
+          "{MultiRegionClusterNameSuffix:'g', NodeType:'db.t4g.small'}");
       plane.createCluster("eu", "MultiRegionClusterName:'engram-g', TLSEnabled:true");
       assertRefused(plane, "eu", "MinShards:1, MaxShards:2", "Multi-Region");
     }

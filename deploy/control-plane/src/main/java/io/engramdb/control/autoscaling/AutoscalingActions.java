@@ -68,7 +68,8 @@ public record AutoscalingActions(
         "autoscaling",
         POLL_INTERVAL,
         this::keys,
-        key -> new AutoscalingJob(resources, handles, changes, events, key.name(), key.clusterId()));
+        key ->
+            new AutoscalingJob(resources, handles, changes, events, key.name(), key.clusterId()));
   }
 
   private List<Key> keys() {

@@ -65,7 +65,10 @@ final class AutoscalingJob implements Workers.Job {
   }
 
   private Optional<Cluster> runningCluster() {
-    return resources.clusters().find(name).filter(each -> each.id().equals(clusterId) && each.isRunning());
+    return resources
+        .clusters()
+        .find(name)
+        .filter(each -> each.id().equals(clusterId) && each.isRunning());
   }
 
   /** Drops a decision that a request has overtaken. */
@@ -81,11 +84,14 @@ final class AutoscalingJob implements Workers.Job {
     Autoscaling.Decision last =
         new Autoscaling.Decision(Instant.ofEpochMilli(decision.timeMs()), message);
     resources.autoscaling().put(new Autoscaling(name, clusterId, policy, last));
-    events.publish(cluster, switch (decision.kind()) {
+    events.publish(
+        cluster,
+        switch (decision.kind()) {
           case SCALE_OUT -> "AutoscalingOut";
           case SCALE_IN -> "AutoscalingIn";
           case HOLD -> "AutoscalingHeld";
-        }, message);
+        },
+        message);
     if (decision.kind() != ScalingEvent.Kind.HOLD) {
       changes.begin(cluster, decision.toShards());
     }

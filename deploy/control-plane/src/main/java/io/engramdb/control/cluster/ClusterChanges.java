@@ -151,7 +151,8 @@ public record ClusterChanges(
           .autoscalingOf(cluster)
           .ifPresent(each -> each.policy().requireAllows(cluster.shape().shards()));
     } catch (AdminException e) {
-      throw ApiException.invalidCombination("Cluster " + cluster.name() + ": " + e.getMessage() + ".");
+      throw ApiException.invalidCombination(
+          "Cluster " + cluster.name() + ": " + e.getMessage() + ".");
     }
   }
 

@@ -30,7 +30,12 @@ import org.jspecify.annotations.Nullable;
     message = "shards must not exceed autoscaling.maxShards")
 public record ClusterSpec(
     @JsonPropertyDescription("The members' image. Default: the operator's.") String image,
-    @JsonPropertyDescription("With autoscaling, the minimum.") @Default("1") @SpecReplicas @Min(1) @Max(500) Integer shards,
+    @JsonPropertyDescription("With autoscaling, the minimum.")
+        @Default("1")
+        @SpecReplicas
+        @Min(1)
+        @Max(500)
+        Integer shards,
     @JsonPropertyDescription("Adds and removes shards with the data and the load.")
         @Nullable Autoscaling autoscaling,
     @JsonPropertyDescription("Replicas per shard. Default: 2.") @Min(0) @Max(8) Integer replicas,
@@ -78,7 +83,26 @@ public record ClusterSpec(
 
   /** Returns the spec with exactly this many shards, and no autoscaling. */
   public ClusterSpec withFixedShards(int count) {
-    return new ClusterSpec(image, count, null, replicas, singleNode, size, dataTiering, zones, tls, encryption, authentication, users, parameters, backup, restore, regions, network, pod, deletion);
+    return new ClusterSpec(
+        image,
+        count,
+        null,
+        replicas,
+        singleNode,
+        size,
+        dataTiering,
+        zones,
+        tls,
+        encryption,
+        authentication,
+        users,
+        parameters,
+        backup,
+        restore,
+        regions,
+        network,
+        pod,
+        deletion);
   }
 
   /** Returns the spec to store for a cluster that has this many shards. */

@@ -82,7 +82,8 @@ final class ClusterSession implements AutoCloseable {
       report.refused(new Finding("Deferred", e.getMessage()));
     }
     boolean exists = store.exists() && store.get().owner().equals(objects.uid());
-    publisher.status(resource, exists ? converge(resource.getSpec(), report) : report.withoutMembers());
+    publisher.status(
+        resource, exists ? converge(resource.getSpec(), report) : report.withoutMembers());
     return delay;
   }
 
@@ -106,7 +107,8 @@ final class ClusterSession implements AutoCloseable {
     }
     problems.attempt(() -> scaling.poll(spec, report).ifPresent(each -> announce(each, report)));
     problems.attempt(selector::refresh);
-    return report.of(store.get(), workloads.all(store.get()), connections.latest(), selector.isNeeded());
+    return report.of(
+        store.get(), workloads.all(store.get()), connections.latest(), selector.isNeeded());
   }
 
   private void announce(ScalingEvent decision, StatusReport report) {

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,7 +19,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class ScaleSelector {
+  /** The period of the HPA controller. */
+  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   private final ClusterObjects objects;
+  private long dueNanos = System.nanoTime();
   private boolean needed;
   private boolean forbidden;
 
@@ -28,7 +33,7 @@ final class ScaleSelector {
 
   /** Looks for a HorizontalPodAutoscaler of the resource. */
   void refresh() {
-    if (forbidden) {
+    if (forbidden || System.nanoTime() - dueNanos < 0) {
       return;
     }
     try {
@@ -43,6 +48,7 @@ final class ScaleSelector {
               .getItems()
               .stream()
               .anyMatch(each -> isOwner(each.getSpec().getScaleTargetRef()));
+      dueNanos = System.nanoTime() + REFRESH_NANOS;
     } catch (KubernetesClientException e) {
       if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
         throw e;
@@ -80,6 +86,9 @@ final class ScaleSelector {
             Names.CLUSTER_LABEL,
             names.cluster(),
             Names.MEMBER_LABEL,
-            byShard.values().stream().map(ClusterState.Member::name).sorted().collect(joining(",")));
+            byShard.values().stream()
+                .map(ClusterState.Member::name)
+                .sorted()
+                .collect(joining(",")));
   }
 }

@@ -67,10 +67,22 @@ final class StatusReport {
 
   ClusterState withoutMembers() {
     return new ClusterState(
-        resource.getMetadata().getGeneration(), "", 0, "", 0, "", conditions(), List.of(), List.of());
+        resource.getMetadata().getGeneration(),
+        "",
+        0,
+        "",
+        0,
+        "",
+        conditions(),
+        List.of(),
+        List.of());
   }
 
-  ClusterState of(Inventory inventory, List<Workload> workloads, ObservedCluster cluster, boolean withSelector) {
+  ClusterState of(
+      Inventory inventory,
+      List<Workload> workloads,
+      ObservedCluster cluster,
+      boolean withSelector) {
     Map<String, ObservedMember> answers =
         cluster.shards().stream()
             .flatMap(shard -> shard.members().stream())

@@ -181,7 +181,10 @@ final class KubernetesDriver implements ClusterDriver {
     } catch (AdminException e) {
       if (e.reason() == Reason.INVALID_ARGUMENT) {
         // The operator would otherwise apply the refused spec as soon as the data fits.
-        resource.acceptedSpec().map(accepted -> ClusterSpecs.rollback(current, accepted)).ifPresent(resource::merge);
+        resource
+            .acceptedSpec()
+            .map(accepted -> ClusterSpecs.rollback(current, accepted))
+            .ifPresent(resource::merge);
       }
       throw e;
     }
@@ -202,7 +205,9 @@ final class KubernetesDriver implements ClusterDriver {
     return resource
         .find()
         .filter(found -> isOwn(found.getSpec()) && Conditions.holds(found, ClusterState.ACCEPTED))
-        .map(found -> ClusterSpecs.shape(resource.inForce(found.getSpec()), resource.defaults(), known))
+        .map(
+            found ->
+                ClusterSpecs.shape(resource.inForce(found.getSpec()), resource.defaults(), known))
         .orElse(known);
   }
 

@@ -14,8 +14,10 @@ import io.engramdb.node.orchestration.MemberReport;
 import io.engramdb.node.orchestration.Progress;
 import io.engramdb.node.orchestration.Step;
 import io.engramdb.node.orchestration.WaitLimit;
+import io.engramdb.node.orchestration.autoscale.ScalingPolicy;
 import io.engramdb.node.orchestration.local.ClusterDirectory;
 import io.engramdb.node.orchestration.local.ClusterSettings;
+import io.engramdb.node.orchestration.local.LocalAutoscaling;
 import io.engramdb.node.orchestration.local.LocalCluster;
 import io.engramdb.node.orchestration.local.Seed;
 import io.engramdb.node.orchestration.local.Supervisor;
@@ -85,7 +87,11 @@ final class LocalDriver implements ClusterDriver {
 
   @Override
   public void check(Cluster cluster) {
-    local.plan(settings.updated(local.settings(), cluster));
+    ClusterSettings current = local.settings();
+    if (current.shards() != cluster.shape().shards()) {
+      directoryPolicy().ifPresent(policy -> policy.requireAllows(cluster.shape().shards()));
+    }
+    local.plan(settings.updated(current, cluster));
   }
 
   @Override
@@ -128,7 +134,12 @@ final class LocalDriver implements ClusterDriver {
 
   @Override
   public Optional<String> otherAutoscaler() {
-    return Optional.empty();
+    return directoryPolicy().map(_ -> "the policy of engram up --autoscale");
+  }
+
+  /** An adopted cluster may bring a policy, which {@link #heal} goes on applying. */
+  private Optional<ScalingPolicy> directoryPolicy() {
+    return new LocalAutoscaling(new ClusterDirectory(directory)).policy();
   }
 
   @Override
