@@ -15,7 +15,13 @@ import { Timestamp } from "../ui/Timestamp";
 
 const MAX_SHARDS = 32;
 
-const FIELDS: [name: keyof ScalingPolicy, label: string, min: number, max: number, hint?: string][] = [
+const FIELDS: [
+  name: keyof ScalingPolicy,
+  label: string,
+  min: number,
+  max: number,
+  hint?: string,
+][] = [
   ["MinShards", "Minimum shards", 1, MAX_SHARDS],
   ["MaxShards", "Maximum shards", 1, MAX_SHARDS],
   ["MemoryPercent", "Memory target (%)", 5, 90, "Of the data that a shard can hold."],
@@ -69,7 +75,9 @@ export function AutoscalingCard({ cluster }: { cluster: Cluster }) {
             done="Policy saved"
             onSubmit={save}
           >
-            <p>Data moves while the cluster serves clients. A shard stays if its data would not fit.</p>
+            <p>
+              Data moves while the cluster serves clients. A shard stays if its data would not fit.
+            </p>
             <div className="fields">
               {FIELDS.map(([name, label, min, max, hint]) => (
                 <Input
@@ -95,7 +103,9 @@ export function AutoscalingCard({ cluster }: { cluster: Cluster }) {
         </>
       }
     >
-      {UnavailableReason && <Notice tone={Policy ? "warning" : "neutral"}>{UnavailableReason}</Notice>}
+      {UnavailableReason && (
+        <Notice tone={Policy ? "warning" : "neutral"}>{UnavailableReason}</Notice>
+      )}
       {Policy && (
         <Facts
           items={{

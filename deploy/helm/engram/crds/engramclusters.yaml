@@ -35,6 +35,42 @@ spec:
       openAPIV3Schema:
         properties:
           spec:
+            default:
+              image: ''
+              shards: 1
+              replicas: 2
+              singleNode: false
+              size:
+                memory: 2Gi
+                heap: ''
+                cpu: 500m
+                storage: 10Gi
+                storageClass: ''
+              zones: []
+              tls:
+                enabled: true
+                secret: ''
+                extraNames: []
+              authentication: Password
+              users: []
+              parameters: {}
+              network:
+                policy: true
+                allowFrom: []
+                endpointServiceType: ClusterIP
+                endpointAnnotations: {}
+              pod:
+                labels: {}
+                annotations: {}
+                nodeSelector: {}
+                tolerations: []
+                serviceAccountName: ''
+                priorityClassName: ''
+                imagePullSecrets: []
+                javaOptions: ''
+              deletion:
+                volumes: Retain
+                backups: Retain
             properties:
               authentication:
                 description: 'Login of the default user. Default: Password.'
@@ -43,6 +79,36 @@ spec:
                 - None
                 - Password
                 type: string
+              autoscaling:
+                description: Adds and removes shards with the data and the load.
+                properties:
+                  loadPercent:
+                    description: 'Target for a shard''s thread. Default: 60.'
+                    maximum: 90.0
+                    minimum: 5.0
+                    type: integer
+                  maxShards:
+                    maximum: 500.0
+                    minimum: 1.0
+                    type: integer
+                  memoryPercent:
+                    description: 'Target for a shard''s data. Default: 70.'
+                    maximum: 90.0
+                    minimum: 5.0
+                    type: integer
+                  scaleInSeconds:
+                    description: 'Delay before a shard is removed. Default: 3600.'
+                    maximum: 604800.0
+                    minimum: 5.0
+                    type: integer
+                  scaleOutSeconds:
+                    description: 'Delay before shards are added. Default: 60.'
+                    maximum: 3600.0
+                    minimum: 5.0
+                    type: integer
+                required:
+                - maxShards
+                type: object
               backup:
                 description: Daily snapshots and the archived log.
                 properties:
@@ -332,7 +398,8 @@ spec:
                 - from
                 type: object
               shards:
-                description: 'Default: 1.'
+                default: 1
+                description: With autoscaling, the minimum.
                 maximum: 500.0
                 minimum: 1.0
                 type: integer
@@ -403,6 +470,9 @@ spec:
                   type: string
                 type: array
             type: object
+            x-kubernetes-validations:
+            - message: shards must not exceed autoscaling.maxShards
+              rule: '!has(self.autoscaling) || self.shards <= self.autoscaling.maxShards'
           status:
             properties:
               clusterId:
@@ -472,6 +542,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              selector:
+                description: One pod of each shard, while a HorizontalPodAutoscaler
+                  needs it.
+                type: string
               shards:
                 type: integer
               zoneFailuresTolerated:
@@ -485,4 +559,8 @@ spec:
     served: true
     storage: true
     subresources:
+      scale:
+        labelSelectorPath: .status.selector
+        specReplicasPath: .spec.shards
+        statusReplicasPath: .status.shards
       status: {}

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The actions and the stored form of autoscaling policies. No nodes run. */
 @Tag("cluster")
-class AutoscalingTest {
+class AutoscalingPolicyTest {
   private static final String SHOP = "{ClusterName:'shop'}";
 
   @TempDir Path directory;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @NullMarked
-class ScalingIT {
+class OperatorScalingIT {
   private static final String ONE_NODE = ClusterResource.SMALL + ", replicas: 0, singleNode: true";
   private static final String VALUE = "v".repeat(10_000);
   private static final int KEYS = 2500;

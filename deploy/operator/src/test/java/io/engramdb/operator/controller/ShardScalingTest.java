@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class ScalingTest {
+class ShardScalingTest {
   @Test
   void theStoredSpecKeepsItsShardsWithinTheLimitsAndHasNoPolicy() {
     ClusterSpec spec = spec("shards: 2, replicas: 1, autoscaling: {maxShards: 4}");
