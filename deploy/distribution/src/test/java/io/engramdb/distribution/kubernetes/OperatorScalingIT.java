@@ -60,6 +60,14 @@ class OperatorScalingIT {
   }
 
   @Test
+  void aResourceWithoutASpecHasShardsToScale() {
+    String bare = "{apiVersion: engramdb.io/v1alpha1, kind: EngramCluster, metadata: {name: bare}}";
+    String file = "--filename=" + kube.write("bare.yaml", "---\n" + bare);
+    assertEquals(
+        "1", kube.kubectl("create", file, "--dry-run=server", "--output=jsonpath={.spec.shards}"));
+  }
+
+  @Test
   void anHpaAndKubectlScaleTheShards() {
     ClusterResource cart = new ClusterResource(kube, "cart");
     cart.apply(ONE_NODE);
