@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.distribution.kubernetes.harness.Kubernetes;
+import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.operator.api.ClusterState;
 import io.engramdb.operator.api.EngramCluster;
@@ -102,7 +103,7 @@ class OperatorScalingIT {
     ClusterResource shop = new ClusterResource(kube, "shop");
     shop.awaitReady();
     assertTrue(refusal("scale", "engram/shop", "--replicas=3").contains("maxShards"));
-    try (RespClient client = RespClient.connect(shop.endpoint())) {
+    try (RespClient client = connect(shop.endpoint())) {
       for (int i = 0; i < KEYS; i++) {
         client.call("SET", "key:" + i, VALUE).orFail();
       }
@@ -119,7 +120,7 @@ class OperatorScalingIT {
     }
     awaitEvent("AutoscalingIn", "Scaling in from 2 to 1 shard: ");
     shop.awaitReady("one shard", status -> status.shards() == 1);
-    try (RespClient client = RespClient.connect(shop.endpoint())) {
+    try (RespClient client = connect(shop.endpoint())) {
       for (int i = 0; i < KEPT; i++) {
         assertEquals(VALUE, client.call("GET", "key:" + i).text());
       }
@@ -147,6 +148,18 @@ class OperatorScalingIT {
         2, plane.update("bank", "SnapshotWindow:'05:00-06:00'").get("NumberOfShards").asInt());
     assertEquals(1, scale("bank").getSpec().getReplicas());
     plane.delete("bank", "");
+  }
+
+  /** Kubernetes adds a pod to its Service shortly after the cluster is ready. */
+  private RespClient connect(Endpoint endpoint) throws IOException {
+    kube.await(
+        "the Service",
+        () -> {
+          try (RespClient probe = RespClient.connect(endpoint)) {
+            return !probe.call("PING").isError();
+          }
+        });
+    return RespClient.connect(endpoint);
   }
 
   private Scale scale(String name) {
