@@ -20,7 +20,7 @@ import redis.clients.jedis.RedisClusterClient;
 /** A real cluster follows its data by a policy of the control plane. */
 @Tag("long")
 class AutoscalingPolicyIT {
-  private static final int KEYS = 3500;
+  private static final int KEYS = 6000;
   private static final int KEPT = 200;
   private static final String VALUE = "v".repeat(10_000);
   private static final String THREE_SHARDS =
