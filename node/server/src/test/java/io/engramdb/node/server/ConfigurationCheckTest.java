@@ -86,7 +86,8 @@ class ConfigurationCheckTest {
                 () ->
                     ConfigurationCheck.run(
                         ServerArguments.load(List.of(write(directory, text).toString()), Map.of()),
-                        MemberSetting.Role.DATA, new NodeRuntime(1)))
+                        MemberSetting.Role.DATA,
+                        new NodeRuntime(1)))
             .getMessage());
   }
 
