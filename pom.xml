@@ -93,6 +93,8 @@
     <commons-codec.version>1.22.1</commons-codec.version>
     <jts.version>1.20.0</jts.version>
     <roaring.version>1.6.30</roaring.version>
+    <!-- Verifies the tokens of OpenID Connect. -->
+    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <!-- The Kubernetes operator and its client. -->
     <operator-sdk.version>5.3.2</operator-sdk.version>
     <fabric8.version>7.9.0</fabric8.version>

@@ -82,6 +82,11 @@
       <version>${rocksdb.version}</version>
     </dependency>
     <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>${nimbus-jose-jwt.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.engramdb</groupId>
       <artifactId>node-core</artifactId>
       <version>${project.version}</version>

@@ -10,6 +10,7 @@ import io.engramdb.node.admin.v1.Reason;
 import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.config.ClusterParameters;
 import io.engramdb.node.config.ManagerLocks;
+import io.engramdb.node.config.OidcParameters;
 import io.engramdb.node.orchestration.MemberClient;
 import io.engramdb.node.orchestration.MemberSettings;
 import java.util.ArrayList;
@@ -99,9 +100,13 @@ record NodePolicy(PolicyPlan plan, @Nullable List<String> allowList, ManagementU
       // A command of its own, because it is refused until an upgrade is complete.
       commands.add(configSet(Map.of(ServerIdentity.DIRECTIVE, identity)));
     }
-    if (!directives.isEmpty()) {
-      commands.add(configSet(directives));
-    }
+    // The same holds for these.
+    Map<String, String> oidc = new TreeMap<>(directives);
+    oidc.keySet().retainAll(OidcParameters.CLUSTER_WIDE);
+    directives.keySet().removeAll(oidc.keySet());
+    Stream.of(directives, oidc)
+        .filter(values -> !values.isEmpty())
+        .forEach(values -> commands.add(configSet(values)));
     List<User> users = plan.policy().users();
     if (users != null) {
       commands.addAll(userCommands(present, users));

@@ -69,6 +69,13 @@ final class Descriptions {
       search-background-execution-enabled: In MemoryDB, whether queries run on other threads.
       search-enabled: In MemoryDB, whether search is available. Here it always is.
       search-query-timeout-ms: Milliseconds after which a search without TIMEOUT fails. 0: no limit.
+      oidc-audience: The audiences of which an OpenID Connect token must name one.
+      oidc-ca-cert: The authority of the issuer's certificate, as a PEM file in Base64. Empty: the \
+      public authorities.
+      oidc-claim: The claim of a token that oidc-users compares.
+      oidc-issuer: The OpenID Connect issuer whose tokens can replace passwords. Empty: none.
+      oidc-jwks-url: The URL of the issuer's keys. Empty: that in its discovery document.
+      oidc-users: Entries USER=VALUE. A token whose claim has the value may log in as the user.
       set-max-intset-entries: Members up to which a set of integers is stored compactly.
       slowlog-log-slower-than: Microseconds from which a command enters the slow log. 0: every \
       command. -1: none.

@@ -7,17 +7,23 @@ import io.engramdb.control.api.ApiException;
 import io.engramdb.control.model.ParameterGroup;
 import io.engramdb.node.config.ConfigException;
 import io.engramdb.node.config.ConfigTable;
+import io.engramdb.node.config.OidcParameters;
 import io.engramdb.node.config.Parameter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Maps MemoryDB's parameters to directives, whose table supplies the types and defaults. */
 public final class Parameters {
   private static final ConfigTable DIRECTIVES = ConfigTable.standard();
   private static final int MAX_VALUE_CHARS = 256;
+
+  /** For certificates, and lists of users. */
+  private static final int MAX_OIDC_VALUE_CHARS = 32_768;
+
   private static final String BUFFER_LIMIT = "client-output-buffer-limit";
   private static final List<String> BUFFER_CLASSES = List.of("normal", "pubsub");
   private static final List<String> BUFFER_FIELDS =
@@ -33,7 +39,9 @@ public final class Parameters {
       hash-max-listpack-entries hash-max-listpack-value hll-sparse-max-bytes latency-tracking
       lazyfree-lazy-eviction lazyfree-lazy-expire lazyfree-lazy-server-del lazyfree-lazy-user-del
       lfu-decay-time lfu-log-factor list-compress-depth list-max-listpack-size maxmemory-policy
-      maxmemory-samples notify-keyspace-events set-max-intset-entries slowlog-log-slower-than
+      maxmemory-samples notify-keyspace-events
+      oidc-audience oidc-ca-cert oidc-claim oidc-issuer oidc-jwks-url oidc-users
+      set-max-intset-entries slowlog-log-slower-than
       slowlog-max-len stream-node-max-bytes stream-node-max-entries tcp-keepalive timeout
       tracking-table-max-keys zset-max-listpack-entries zset-max-listpack-value
       """;
@@ -48,13 +56,13 @@ public final class Parameters {
 
   /** The directives that clusters of earlier releases lack. */
   public static final List<String> NEWER_DIRECTIVES =
-      List.of(
+      Stream.concat(OidcParameters.CLUSTER_WIDE.stream(), Stream.of(
           "async-max-lag-ms",
           "async-users",
           "changes-retention",
           "search-timeout",
           "server-identity",
-          "iam-login-keys");
+          "iam-login-keys")).toList();
 
   /** A parameter as the API shows it. */
   public record View(
@@ -88,7 +96,8 @@ public final class Parameters {
     }
 
     void validate(String value) {
-      require(value.length() <= MAX_VALUE_CHARS, "The value of " + name + " is too long.");
+      boolean isOidc = OidcParameters.CLUSTER_WIDE.contains(name);
+      require(value.length() <= (isOidc ? MAX_OIDC_VALUE_CHARS : MAX_VALUE_CHARS), "The value of " + name + " is too long.");
       require(!isBufferField() || value.matches("\\d+"), name + " must be a number, 0 or more.");
       try {
         String limits =

@@ -103,6 +103,9 @@ public record MemberConfiguration(Inventory inventory, MemberEntry member) {
     if (inventory.spec().encryption() != null) {
       lines.set("data-key-file", DATA_KEY);
     }
+    if (ApiServerKeys.areUsed(inventory)) {
+      ApiServerKeys.configure(lines);
+    }
     ClusterSpec.Backup backup = inventory.spec().backup();
     if (backup != null) {
       lines

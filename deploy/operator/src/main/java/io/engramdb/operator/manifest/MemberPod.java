@@ -128,6 +128,9 @@ public record MemberPod(Inventory inventory, MemberEntry member) {
     if (encryption != null && member.holdsData()) {
       draft.mountSecretEntry(DATA_KEY_VOLUME, MemberConfiguration.DATA_KEY, encryption.keySecret());
     }
+    if (member.holdsData() && ApiServerKeys.areUsed(inventory)) {
+      ApiServerKeys.mount(draft);
+    }
     long flashBytes = inventory.size(member).flashBytes();
     if (flashBytes > 0) {
       mountFlash(draft, PodDraft.quantity(FlashSizing.diskBytes(flashBytes)));

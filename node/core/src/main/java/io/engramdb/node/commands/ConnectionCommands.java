@@ -34,6 +34,7 @@ import io.engramdb.node.command.Secrets;
 import io.engramdb.node.command.ServerIdentity;
 import io.engramdb.node.command.ShardStatus;
 import io.engramdb.node.security.AclLog;
+import io.engramdb.node.security.JwtLogin;
 import io.engramdb.node.security.TokenLogin;
 import io.engramdb.node.security.User;
 import io.engramdb.node.security.UserRegistry;
@@ -51,6 +52,12 @@ public final class ConnectionCommands implements CommandFamily {
 
   private static final CommandError WRONG_PASSWORD =
       new CommandError("WRONGPASS", "invalid username-password pair or user is disabled.");
+
+  private static final CommandError TOKEN_IN_TRANSACTION =
+      CommandError.err("Token login is not allowed inside a transaction");
+
+  private static final CommandError ISSUER_UNREACHABLE =
+      new CommandError("TRYAGAIN", "The token's key is unknown, and its issuer is unreachable");
 
   private static final CommandError NO_PASSWORD_SET =
       CommandError.err(
@@ -193,23 +200,53 @@ public final class ConnectionCommands implements CommandFamily {
     User user =
         users.authenticate(
             name, args.array(), args.offset(passwordWord), args.length(passwordWord));
+    if (user == null
+        && users.jwt().appliesTo(args.array(), args.offset(passwordWord), args.length(passwordWord))) {
+      logInByJwt(context, name, args, passwordWord);
+      return;
+    }
     if (user == null) {
-      AclLog.Context where =
-          client.transaction.open ? AclLog.Context.MULTI : AclLog.Context.TOP_LEVEL;
-      users.log().add(Verdict.AUTH, where, args.text(0), name, client);
       users.auditLogin(client, name, /* accepted= */ false);
-      // The user or its password may be in the part of the log that is not loaded yet.
-      throw status.loading() ? CommandError.LOADING : WRONG_PASSWORD;
+      throw refuseLogin(client, name, args, WRONG_PASSWORD);
     }
     boolean byToken = users.tokens().appliesTo(user);
     if (byToken && !context.mayDefer()) {
-      throw CommandError.err("Token login is not allowed inside a transaction");
+      throw TOKEN_IN_TRANSACTION;
     }
     users.become(client, user);
     users.auditLogin(client, name, /* accepted= */ true);
     if (byToken) {
       client.loginExpiresMs = context.nowMs() + TokenLogin.SESSION_LIFETIME.toMillis();
     }
+  }
+
+  private void logInByJwt(ExecutionContext context, String name, Args args, int tokenWord) {
+    ClientState client = context.client();
+    if (client.transaction.open) {
+      // An earlier request may have left a result.
+      users.jwt().forget(client);
+    }
+    JwtLogin.Outcome outcome = users.jwt().authenticate(client, name, args.bytes(tokenWord));
+    User user = outcome.user();
+    if (user == null) {
+      CommandError error =
+          switch (outcome.refusal()) {
+            case ISSUER_UNREACHABLE -> ISSUER_UNREACHABLE;
+            case NOT_VERIFIED -> TOKEN_IN_TRANSACTION;
+            case null, default -> WRONG_PASSWORD;
+          };
+      throw refuseLogin(client, name, args, error);
+    }
+    users.become(client, user);
+    client.loginExpiresMs = context.nowMs() + TokenLogin.SESSION_LIFETIME.toMillis();
+  }
+
+  private CommandError refuseLogin(ClientState client, String name, Args args, CommandError error) {
+    AclLog.Context where =
+        client.transaction.open ? AclLog.Context.MULTI : AclLog.Context.TOP_LEVEL;
+    users.log().add(Verdict.AUTH, where, args.text(0), name, client);
+    // The user or its password may be in the part of the log that is not loaded yet.
+    return status.loading() ? CommandError.LOADING : error;
   }
 
   /**

@@ -60,7 +60,7 @@ final class AccessParameters {
   }
 
   /** Words separated by white space. Repeated lines of a file add up. */
-  private static class WordList extends SpecialTypes.SeveralWords {
+  static class WordList extends SpecialTypes.SeveralWords {
     WordList(String description) {
       super(description);
     }

@@ -61,6 +61,7 @@ public final class ConfigTable {
     RedisParameters.declare(builder);
     EngramParameters.declare(builder);
     AccessParameters.declare(builder);
+    OidcParameters.declare(builder);
     features.declare(builder);
     return builder.build();
   }

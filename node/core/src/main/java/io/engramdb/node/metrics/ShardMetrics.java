@@ -1,7 +1,7 @@
 package io.engramdb.node.metrics;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Everything that is counted for one shard. Shard thread only. */
 public record ShardMetrics(
@@ -21,7 +21,7 @@ public record ShardMetrics(
         new SlowLog(),
         new SlowLog(),
         new SlowLog(),
-        new ArrayList<>());
+        new CopyOnWriteArrayList<>());
   }
 
   /** CONFIG RESETSTAT. */

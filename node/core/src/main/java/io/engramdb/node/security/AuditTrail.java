@@ -32,7 +32,11 @@ public final class AuditTrail {
 
   private static final String NO_LOGIN = "no-login";
 
+  /** No user has this name, because of its blank. */
+  private static final String REDACTED = "(redacted name)";
+
   private final Predicate<String> isUser;
+  private final Predicate<String> isSecret;
   private final BiConsumer<String, Map<String, Object>> output;
 
   // Each group has its own limit, so that a flood in one hides nothing in another.
@@ -45,12 +49,13 @@ public final class AuditTrail {
   private long windowStartNanos = System.nanoTime();
   private long sequence;
 
-  AuditTrail(Predicate<String> isUser) {
-    this(isUser, AuditTrail::log);
+  AuditTrail(Predicate<String> isUser, Predicate<String> isSecret) {
+    this(isUser, isSecret, AuditTrail::log);
   }
 
-  AuditTrail(Predicate<String> isUser, BiConsumer<String, Map<String, Object>> output) {
+  AuditTrail(Predicate<String> isUser, Predicate<String> isSecret, BiConsumer<String, Map<String, Object>> output) {
     this.isUser = isUser;
+    this.isSecret = isSecret;
     this.output = output;
   }
 
@@ -102,21 +107,26 @@ public final class AuditTrail {
 
   /** A client has proved that it is this user, with that kind of credentials. */
   public void loggedIn(ClientState client, String user, String credentials) {
-    if (on) {
-      record(login(client, user, credentials));
-    }
+    login(client, user, credentials, "", "");
   }
 
   /** The reason is a fixed word such as {@code wrong-password}, without text from the request. */
   public void loginRefused(ClientState client, String user, String credentials, String reason) {
+    login(client, user, credentials, "", reason);
+  }
+
+  /** The reason is empty for a success. */
+  void login(ClientState client, String user, String credentials, String subject, String reason) {
     if (on) {
-      record(login(client, user, credentials).withOutcome(Outcome.REFUSED, reason));
+      Origin origin = Origin.of(shownName(user), client, AclLog.Context.TOP_LEVEL);
+      Outcome outcome = reason.isEmpty() ? Outcome.OK : Outcome.REFUSED;
+      record(new AuditEvent(Kind.LOGIN, origin, credentials, subject, outcome, reason));
     }
   }
 
-  private static AuditEvent login(ClientState client, String user, String credentials) {
-    Origin origin = Origin.of(user, client, AclLog.Context.TOP_LEVEL);
-    return new AuditEvent(Kind.LOGIN, origin, credentials, "", Outcome.OK, "");
+  /** Returns the name that a client has tried, unless that is a password or token. */
+  public String shownName(String tried) {
+    return isUser.test(tried) || !isSecret.test(tried) ? tried : REDACTED;
   }
 
   public void connectionRefused(String address, String reason) {

@@ -46,7 +46,9 @@ public final class UserRegistry {
   private final Map<String, String> logged = new HashMap<>();
   private volatile Map<String, String> internal = Map.of();
   private final ConcurrentSkipListMap<String, User> users = new ConcurrentSkipListMap<>();
-  private final AuditTrail audit = new AuditTrail(users::containsKey);
+  private final SecretNames secretNames = new SecretNames();
+  private final AuditTrail audit = new AuditTrail(users::containsKey, secretNames::isSecret);
+  private final JwtLogin jwt = new JwtLogin(this);
   private final Map<String, UserAccount> accounts = new HashMap<>();
   private Listener listener = (account, before, after) -> {};
   private final ImporterLogin importers = new ImporterLogin(this);
@@ -102,6 +104,10 @@ public final class UserRegistry {
 
   public TokenLogin tokens() {
     return tokens;
+  }
+
+  public JwtLogin jwt() {
+    return jwt;
   }
 
   public ImporterLogin importers() {
@@ -203,6 +209,7 @@ public final class UserRegistry {
 
   private void set(String name, @Nullable User user) {
     User before = user == null ? users.remove(name) : users.put(name, user);
+    secretNames.userChanged(before, user);
     UserAccount account = user == null ? accounts.remove(name) : accounts.get(name);
     if (account != null && before != null) {
       account.set(user == null ? User.gone(name) : user);
@@ -219,6 +226,10 @@ public final class UserRegistry {
 
   public @Nullable User find(String name) {
     return users.get(name);
+  }
+
+  boolean isInternal(String name) {
+    return internal.containsKey(name);
   }
 
   public User defaultUser() {

@@ -236,6 +236,11 @@ public final class Session implements ConnectedClient, ShardClient, RequestHandl
       client.request.begin(client.commandCount);
     }
     CommandSpec spec = registry.commandFor(client, executor.resolve(args));
+    if ((spec == null || spec.has(CommandFlag.NO_AUTH))
+        && registry.loginHold().holds(spec, args, client, this::resume)) {
+      waitReason = WaitReason.LOGIN;
+      return false;
+    }
     if (isConsumedByRelay(spec, args)) {
       return true;
     }

@@ -44,6 +44,7 @@ public final class SessionRegistry implements ClientDirectory {
   private long nextLoginCheckMs;
   private Relay.Handshake handshake = (_, _, _) -> false;
   private RequestHold primaryHold = (_, _, _) -> false;
+  private LoginHold loginHold = (_, _, _, _) -> false;
   private long nextId = 1;
   private long acceptedCount;
   private final ClientPause generalPause = new ClientPause();
@@ -141,6 +142,15 @@ public final class SessionRegistry implements ClientDirectory {
     return shard.state() != ShardState.LEADING
         && spec != null
         && primaryHold.holds(spec, args, client);
+  }
+
+  /** Sets which logins wait for a verification; call before the first client connects. */
+  public void holdLoginsBy(LoginHold hold) {
+    loginHold = hold;
+  }
+
+  LoginHold loginHold() {
+    return loginHold;
   }
 
   Relay.Handshake handshake() {

@@ -28,6 +28,8 @@ enum WaitReason {
   HELD_KEYS,
   /** A linearizable read waits until the replica has caught up. */
   READ_BARRIER,
+  /** Another thread verifies the request's token. */
+  LOGIN,
   /** Values are being read from flash. */
   PREFETCH;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class AuditTrailTest {
   private final List<Map<String, Object>> lines = new ArrayList<>();
   private final AuditTrail trail =
-      new AuditTrail(name -> name.startsWith("app"), (_, fields) -> lines.add(fields));
+      new AuditTrail(name -> name.startsWith("app"), _ -> false, (_, fields) -> lines.add(fields));
 
   private static ClientState from(String address) {
     return new ClientState(1, address, "127.0.0.1:6379", 0);

@@ -44,7 +44,7 @@ final class AuditedCall {
   private void record(Outcome outcome, String reason) {
     if (trail != null && trail.isOn()) {
       String user = caller.getUser().isEmpty() ? User.DEFAULT_NAME : caller.getUser();
-      AuditEvent.Origin origin = new AuditEvent.Origin(user, caller.getAddress());
+      AuditEvent.Origin origin = new AuditEvent.Origin(trail.shownName(user), caller.getAddress());
       trail.record(new AuditEvent(AuditEvent.Kind.ADMIN_CALL, origin, method, "", outcome, reason));
     }
   }

@@ -167,20 +167,30 @@ public final class UntrustedLinks implements Relay.Handshake {
     return FIRST_ID + (digest >>> (Long.SIZE - ID_BITS));
   }
 
-  /** Checks the ticket, and then the password as AUTH does. Returns null if both fail. */
-  @Nullable Proof prove(Credentials credentials, ClientState peer) {
+  @Nullable Proof proveByTicket(Credentials credentials) {
     User user = users.find(credentials.user());
     LoginTickets.Login login =
         user == null
             ? null
             : tickets.verify(credentials.ticket().array(), idOf(credentials), user, wallMs());
+    return user != null && login != null && login.expiresMs() > shard.time().currentMs()
+        ? new Proof(user, login)
+        : null;
+  }
+
+  /** Checks the ticket, and then the password as AUTH does. Returns null if both fail. */
+  @Nullable Proof prove(Credentials credentials, ClientState peer) {
     shard.beginTurn();
-    if (user != null && login != null && login.expiresMs() > shard.nowMs()) {
-      users.audit().loggedIn(peer, user.name(), "ticket");
-      return new Proof(user, login);
+    Proof byTicket = proveByTicket(credentials);
+    if (byTicket != null) {
+      users.audit().loggedIn(peer, byTicket.user().name(), "ticket");
+      return byTicket;
     }
     byte[] password = credentials.password().array();
-    user = users.authenticate(credentials.user(), password, 0, password.length);
+    User user = users.authenticate(credentials.user(), password, 0, password.length);
+    if (user == null && users.jwt().appliesTo(password, 0, password.length)) {
+      return proveByJwt(credentials, peer);
+    }
     if (user == null) {
       if (password.length > 0) {
         users.log().add(Verdict.AUTH, AclLog.Context.TOP_LEVEL, "AUTH", credentials.user(), peer);
@@ -191,7 +201,19 @@ public final class UntrustedLinks implements Relay.Handshake {
       return null;
     }
     users.auditLogin(peer, user.name(), /* accepted= */ true);
-    boolean byToken = users.tokens().appliesTo(user);
+    return newProof(user, /* byToken= */ users.tokens().appliesTo(user));
+  }
+
+  private @Nullable Proof proveByJwt(Credentials credentials, ClientState peer) {
+    User user = users.jwt().authenticate(peer, credentials.user(), credentials.password()).user();
+    if (user == null) {
+      users.log().add(Verdict.AUTH, AclLog.Context.TOP_LEVEL, "AUTH", credentials.user(), peer);
+      return null;
+    }
+    return newProof(user, /* byToken= */ true);
+  }
+
+  private Proof newProof(User user, boolean byToken) {
     return new Proof(
         user,
         tickets.newLogin(

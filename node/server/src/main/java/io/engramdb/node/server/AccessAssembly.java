@@ -13,6 +13,7 @@ import io.engramdb.node.security.UserRegistry;
 import io.engramdb.node.session.ReplicaReads;
 import io.engramdb.node.shard.Shard;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -54,7 +55,9 @@ final class AccessAssembly {
   }
 
   static void configureLogins(ShardContext context, Shard shard, UserRegistry users) {
-    users.tokens().useClock(() -> Instant.ofEpochMilli(shard.time().currentMs()));
+    InstantSource clock = () -> Instant.ofEpochMilli(shard.time().currentMs());
+    users.tokens().useClock(clock);
+    OidcAssembly.follow(context, users.jwt(), clock);
     Configuration configuration = context.configuration();
     Runnable configure =
         () ->

@@ -52,7 +52,11 @@ record ClientAssembly(
             storage.log().cluster(),
             peers.news()::publishTargets);
     MessageHub hub = new MessageHub(shard, sessions::find, relay, metrics);
-    sessions.onEnd(hub::forget);
+    sessions.onEnd(
+        client -> {
+          hub.forget(client);
+          users.jwt().forget(client.state());
+        });
     BiConsumer<String, byte[]> deliver = (_, message) -> PubSubRelay.deliver(message, hub);
     peers.memberMessages().onShardThread(PubSubRelay.TAGS, deliver);
     peers.clusterMessages().onShardThread(PubSubRelay.TAGS, deliver);

@@ -4,6 +4,7 @@ import io.engramdb.node.config.Configuration;
 import io.engramdb.node.net.LinkDialer;
 import io.engramdb.node.net.RespServer;
 import io.engramdb.node.proxy.EndpointService;
+import io.engramdb.node.proxy.JwtHold;
 import io.engramdb.node.proxy.ReceiptLog;
 import io.engramdb.node.proxy.RelayHost;
 import io.engramdb.node.proxy.UntrustedLinks;
@@ -94,6 +95,7 @@ record EndpointAssembly(RelayHost host, @Nullable EndpointService sessions) {
             host,
             new UntrustedLinks.Parts(
                 broadcast, configuration::text, new SharedParameters(configuration)::byName));
+    clients.sessions().holdLoginsBy(new JwtHold(clients.users().jwt(), untrusted));
     clients
         .sessions()
         .onHandshake(
