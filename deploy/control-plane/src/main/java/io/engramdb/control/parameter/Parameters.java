@@ -56,13 +56,16 @@ public final class Parameters {
 
   /** The directives that clusters of earlier releases lack. */
   public static final List<String> NEWER_DIRECTIVES =
-      Stream.concat(OidcParameters.CLUSTER_WIDE.stream(), Stream.of(
-          "async-max-lag-ms",
-          "async-users",
-          "changes-retention",
-          "search-timeout",
-          "server-identity",
-          "iam-login-keys")).toList();
+      Stream.concat(
+              OidcParameters.CLUSTER_WIDE.stream(),
+              Stream.of(
+                  "async-max-lag-ms",
+                  "async-users",
+                  "changes-retention",
+                  "search-timeout",
+                  "server-identity",
+                  "iam-login-keys"))
+          .toList();
 
   /** A parameter as the API shows it. */
   public record View(
@@ -97,7 +100,9 @@ public final class Parameters {
 
     void validate(String value) {
       boolean isOidc = OidcParameters.CLUSTER_WIDE.contains(name);
-      require(value.length() <= (isOidc ? MAX_OIDC_VALUE_CHARS : MAX_VALUE_CHARS), "The value of " + name + " is too long.");
+      require(
+          value.length() <= (isOidc ? MAX_OIDC_VALUE_CHARS : MAX_VALUE_CHARS),
+          "The value of " + name + " is too long.");
       require(!isBufferField() || value.matches("\\d+"), name + " must be a number, 0 or more.");
       try {
         String limits =

@@ -201,7 +201,9 @@ public final class ConnectionCommands implements CommandFamily {
         users.authenticate(
             name, args.array(), args.offset(passwordWord), args.length(passwordWord));
     if (user == null
-        && users.jwt().appliesTo(args.array(), args.offset(passwordWord), args.length(passwordWord))) {
+        && users
+            .jwt()
+            .appliesTo(args.array(), args.offset(passwordWord), args.length(passwordWord))) {
       logInByJwt(context, name, args, passwordWord);
       return;
     }
@@ -232,6 +234,7 @@ public final class ConnectionCommands implements CommandFamily {
       CommandError error =
           switch (outcome.refusal()) {
             case ISSUER_UNREACHABLE -> ISSUER_UNREACHABLE;
+            case LOADING -> CommandError.LOADING;
             case NOT_VERIFIED -> TOKEN_IN_TRANSACTION;
             case null, default -> WRONG_PASSWORD;
           };

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * What users were refused, newest first. The same refusal within a minute is counted, not repeated.
@@ -68,6 +69,7 @@ public final class AclLog {
 
   private final AclSettings settings;
   private final LongSupplier clock;
+  private final UnaryOperator<String> shownName;
   private final Deque<Entry> entries = new ArrayDeque<>();
   private Function<ClientState, String> describer = client -> "";
   private Consumer<Verdict> counter = reason -> {};
@@ -75,10 +77,12 @@ public final class AclLog {
 
   /**
    * @param clock wall time, milliseconds
+   * @param shownName see {@link AuditTrail#shownName}
    */
-  AclLog(AclSettings settings, LongSupplier clock) {
+  AclLog(AclSettings settings, LongSupplier clock, UnaryOperator<String> shownName) {
     this.settings = settings;
     this.clock = clock;
+    this.shownName = shownName;
   }
 
   /** Who tells of clients what CLIENT LIST tells of them; set once. */
@@ -107,7 +111,7 @@ public final class AclLog {
             reason,
             context,
             Excerpt.of(object),
-            Excerpt.of(username),
+            Excerpt.of(reason == Verdict.AUTH ? shownName.apply(username) : username),
             nowMs,
             nowMs,
             describer.apply(client));

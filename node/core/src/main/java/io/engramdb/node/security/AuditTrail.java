@@ -53,7 +53,10 @@ public final class AuditTrail {
     this(isUser, isSecret, AuditTrail::log);
   }
 
-  AuditTrail(Predicate<String> isUser, Predicate<String> isSecret, BiConsumer<String, Map<String, Object>> output) {
+  AuditTrail(
+      Predicate<String> isUser,
+      Predicate<String> isSecret,
+      BiConsumer<String, Map<String, Object>> output) {
     this.isUser = isUser;
     this.isSecret = isSecret;
     this.output = output;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.command.ClientState;
 import io.engramdb.node.command.Management;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class JwtLogin {
 
   private final UserRegistry users;
   private volatile @Nullable JwtVerifier verifier;
+  private BooleanSupplier replaying = () -> false;
 
   JwtLogin(UserRegistry users) {
     this.users = users;
@@ -32,6 +34,11 @@ public final class JwtLogin {
   /** Called once, when an issuer is first configured. */
   public void use(JwtVerifier installed) {
     verifier = installed;
+  }
+
+  /** A replay passes through revoked settings, and a login would outlast them. */
+  public void refuseWhile(BooleanSupplier isReplaying) {
+    replaying = isReplaying;
   }
 
   public boolean isOn() {
@@ -56,13 +63,17 @@ public final class JwtLogin {
   /** See {@link JwtVerifier#postpones}. Returns false for anything but a token. */
   public boolean postpones(ClientState client, String name, Bytes password, Runnable resume) {
     return appliesTo(password.array(), 0, password.length())
+        && !replaying.getAsBoolean()
         && users.authenticate(name, PasswordHash.of(password.array(), 0, password.length())) == null
         && requireNonNull(verifier).postpones(client, password, resume);
   }
 
   /** Decides about a token to which this {@link #appliesTo}, and adds that to the audit trail. */
   public Outcome authenticate(ClientState client, String name, Bytes token) {
-    JwtVerifier.Result result = requireNonNull(verifier).take(client, token);
+    JwtVerifier.Result result =
+        replaying.getAsBoolean()
+            ? JwtVerifier.Result.refused(JwtRefusal.LOADING)
+            : requireNonNull(verifier).take(client, token);
     User user = users.find(name);
     JwtRefusal refusal = result.refusal() != null ? result.refusal() : refuse(user, result);
     String reason = refusal == null ? "" : AuditEvent.word(refusal);

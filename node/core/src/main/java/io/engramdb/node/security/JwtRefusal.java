@@ -23,6 +23,8 @@ public enum JwtRefusal {
   WRONG_USER,
   UNKNOWN_USER,
   DISABLED_USER,
+  /** The node is replaying its log. */
+  LOADING,
   /** The login could not wait for its verification, as in a transaction. */
   NOT_VERIFIED
 }

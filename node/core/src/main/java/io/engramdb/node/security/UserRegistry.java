@@ -41,7 +41,8 @@ public final class UserRegistry {
 
   private final AclSettings settings = new AclSettings();
   private final TokenLogin tokens = new TokenLogin(InstantSource.system());
-  private final AclLog log = new AclLog(settings, System::currentTimeMillis);
+  private final AclLog log =
+      new AclLog(settings, System::currentTimeMillis, name -> audit().shownName(name));
   private final Map<String, User> configured = new TreeMap<>();
   private final Map<String, String> logged = new HashMap<>();
   private volatile Map<String, String> internal = Map.of();

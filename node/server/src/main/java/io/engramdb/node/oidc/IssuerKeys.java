@@ -91,11 +91,9 @@ final class IssuerKeys implements AutoCloseable {
         boolean fetched = fetch();
         complete(waiting, fetched);
         if (!snapshot.keys().equals(before)) {
-          complete(awaitRequest(Duration.ZERO), true);
+          complete(awaitRequest(Duration.ZERO, Duration.ZERO), true);
         }
-        Thread.sleep(schedule.minPause());
-        Duration interval = fetched ? schedule.period() : schedule.retry();
-        waiting = awaitRequest(interval.minus(schedule.minPause()));
+        waiting = awaitRequest(schedule.minPause(), fetched ? schedule.period() : schedule.retry());
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
@@ -108,12 +106,13 @@ final class IssuerKeys implements AutoCloseable {
     }
   }
 
-  /** Returns null if no login asks within the limit. */
-  private synchronized @Nullable CompletableFuture<Boolean> awaitRequest(Duration limit)
-      throws InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (requested == null && deadline - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+  /** Returns after the pause at the earliest, and with null if no login asks within the limit. */
+  private synchronized @Nullable CompletableFuture<Boolean> awaitRequest(
+      Duration pause, Duration limit) throws InterruptedException {
+    long start = System.nanoTime();
+    for (long left = pause.toNanos(); left > 0; ) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+      left = (requested == null ? limit : pause).toNanos() - (System.nanoTime() - start);
     }
     CompletableFuture<Boolean> taken = requested;
     requested = null;

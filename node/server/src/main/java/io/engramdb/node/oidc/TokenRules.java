@@ -68,7 +68,8 @@ record TokenRules(String issuer, List<String> audiences, String claim, List<Gran
       String subject = Objects.requireNonNullElse(claims.getSubject(), "");
       return new Result(refuse(claims, now), users(claims), UserRegistry.bytesAsText(subject));
     } catch (ParseException | RuntimeException e) {
-      // The library also throws unchecked exceptions for some headers. Messages may quote the token.
+      // The library also throws unchecked exceptions for some headers. Messages may quote the
+      // token.
       return Result.refused(JwtRefusal.MALFORMED_TOKEN);
     }
   }

@@ -140,6 +140,7 @@ record CommandAssembly(
     UserRegistry users = clients.users();
     ReplayGuard guard = new ReplayGuard(shard, users, Path.of(context.configuration().text("dir")));
     context.tasks().add(guard::saveIfChanged);
+    users.jwt().refuseWhile(guard::isReplaying);
     users.listen(
         (account, before, after) -> {
           if (guard.invalidatesLogins(before, after)) {

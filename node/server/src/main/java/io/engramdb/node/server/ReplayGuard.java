@@ -84,7 +84,7 @@ final class ReplayGuard implements AdmissionCheck {
   }
 
   /** A node that is elected early replays the rest in CATCHING_UP, so LOADING alone is no guide. */
-  private boolean isReplaying() {
+  boolean isReplaying() {
     if (!replayed && shard.state().showsData()) {
       replayed = true;
       expected.clear();

@@ -7,10 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.LoggerContext;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.engramdb.node.admin.AdminClient;
 import io.engramdb.node.admin.AdminCredentials;
 import io.engramdb.node.admin.AdminException;
@@ -24,10 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,10 +36,10 @@ import org.slf4j.LoggerFactory;
 @Timeout(120)
 @Tag("cluster")
 class AuditLogTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
   @TempDir Path root = Path.of("");
+  private AuditFile audit;
 
   private Path log() {
     return root.resolve("engram.log");
@@ -53,40 +47,12 @@ class AuditLogTest {
 
   @BeforeEach
   void logToFile() throws Exception {
-    List<String> words = List.of("--logfile", log().toString(), "--log-format", "json");
-    LogOutput.follow(ServerArguments.load(words, Map.of()));
+    audit = AuditFile.open(log());
   }
 
   @AfterEach
   void logToConsole() {
-    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-    context.getLogger(Logger.ROOT_LOGGER_NAME).detachAndStopAllAppenders();
-    context.getLogger(LogLevel.PROGRAM).setLevel(null);
-    LogFormat.use("legacy");
-    new LogOutput().configure(context);
-  }
-
-  /** Parses all complete lines, and returns the trail's events that have this description. */
-  private List<JsonNode> events(String description) throws IOException {
-    String text = Files.readString(log());
-    List<JsonNode> found = new ArrayList<>();
-    for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
-      JsonNode event = JSON.readTree(line);
-      List<String> words =
-          Stream.of("message", "user", "action", "subject", "context", "outcome", "reason")
-              .filter(event::has)
-              .map(field -> event.path(field).asText())
-              .toList();
-      if (String.join(" ", words).equals(description)) {
-        found.add(event);
-      }
-    }
-    return found;
-  }
-
-  private JsonNode await(String description) throws Exception {
-    Eventually.holds(description, () -> !events(description).isEmpty());
-    return events(description).getFirst();
+    audit.close();
   }
 
   private void assertNoSecret() throws IOException {
@@ -104,36 +70,36 @@ class AuditLogTest {
       check(node.client, "ACL SETUSER app on >s3cret ~a* +@all -@admin", "+OK|");
       check(node.client, "ACL SETUSER old off >s3cret", "+OK|");
       check(node.client, "CONFIG SET requirepass s3cret-2 timeout 0", "+OK|");
-      await("command default config|set requirepass,timeout ok");
+      audit.await("command default config|set requirepass,timeout ok");
       check(app, "RESET", "+RESET|");
       checkContains(app, "SET k s3cret", "NOAUTH");
-      await("command set refused no-login");
+      audit.await("command set refused no-login");
       checkContains(app, "AUTH app s3cret-3", "WRONGPASS");
-      await("login app password refused wrong-password");
+      audit.await("login app password refused wrong-password");
       checkContains(app, "HELLO 2 AUTH old s3cret", "WRONGPASS");
-      await("login old password refused disabled-user");
+      audit.await("login old password refused disabled-user");
 
       String name = "x\",\"outcome\":\"ok\"}\r\n{\"user\":\"\\root";
       app.send("*3\r\n$4\r\nAUTH\r\n$" + name.length() + "\r\n" + name + "\r\n$6\r\ns3cret\r\n");
       assertTrue(app.reply().startsWith("-WRONGPASS"));
-      JsonNode forged = await("login " + name + " password refused unknown-user");
+      JsonNode forged = audit.await("login " + name + " password refused unknown-user");
       assertEquals(name, forged.path("user").asText());
 
       check(app, "AUTH app s3cret", "+OK|");
-      await("login app password ok");
+      audit.await("login app password ok");
       checkContains(app, "SET s3cret s3cret", "NOPERM");
-      await("command app set refused key");
+      audit.await("command app set refused key");
       checkContains(app, "MULTI; CONFIG SET requirepass s3cret; DISCARD", "NOPERM");
-      await("command app config|set multi refused command");
+      audit.await("command app config|set multi refused command");
       checkContains(app, "EVAL \"redis.call('get','s3cret')\" 0", "permissions");
-      await("command app get lua refused key");
+      audit.await("command app get lua refused key");
 
       check(node.client, "CONFIG SET client-allow-list 127.0.0.1", "+OK|");
       InetAddress other = InetAddress.ofLiteral("127.0.0.2");
       try (RespSocket stranger = new RespSocket(new Socket(LOOPBACK, node.port, other, 0))) {
         assertTrue(stranger.reply().startsWith("-DENIED"));
       }
-      String address = await("connection refused allow-list").path("client").asText();
+      String address = audit.await("connection refused allow-list").path("client").asText();
       assertTrue(address.startsWith("127.0.0.2:"), address);
       assertNoSecret();
     }
@@ -144,14 +110,14 @@ class AuditLogTest {
     try (LoneNode node = auditedNode()) {
       RespSocket client = node.client;
       check(client, "SET k s3cret; MULTI; FLUSHDB; EXEC", "+OK|+OK|+QUEUED|*1|+OK|");
-      await("command default flushdb db0 multi ok");
+      audit.await("command default flushdb db0 multi ok");
       check(client, "EVAL \"return redis.call('flushall')\" 0", "+OK|");
-      await("command default flushall lua ok");
+      audit.await("command default flushall lua ok");
       checkContains(client, "CONFIG SET requirepass my s3cret words", "-ERR");
-      await("command default config|set failed ERR");
+      audit.await("command default config|set failed ERR");
       check(client, "FUNCTION FLUSH; SAVE", "+OK|+OK|");
-      await("command default function|flush ok");
-      await("command default save ok");
+      audit.await("command default function|flush ok");
+      audit.await("command default save ok");
 
       check(client, "ACL SETUSER ops on >s3cret +@all", "+OK|");
       try (AdminClient wrong = admin(node, "s3cret-2");
@@ -160,16 +126,17 @@ class AuditLogTest {
         assertThrows(AdminException.class, wrong::status);
         assertThrows(AdminException.class, () -> right.failover("none", Duration.ofSeconds(20)));
       }
-      assertEquals("127.0.0.1", await("admin-call ops GetStatus ok").path("client").asText());
-      await("admin-call ops GetStatus refused unauthenticated");
-      await("admin-call ops Failover failed not-found");
+      assertEquals("127.0.0.1", audit.await("admin-call ops GetStatus ok").path("client").asText());
+      audit.await("admin-call ops GetStatus refused unauthenticated");
+      audit.await("admin-call ops Failover failed not-found");
 
       check(client, "FLUSHALL; FLUSHALL; FLUSHALL", "+OK|+OK|+OK|");
       check(client, "CONFIG SET audit-log no", "+OK|");
-      await("stopped");
-      assertEquals(2, events("command default flushall ok").getLast().path("repeats").asInt());
+      audit.await("stopped");
+      assertEquals(
+          2, audit.events("command default flushall ok").getLast().path("repeats").asInt());
       assertTrue(Files.readString(log()).contains("\"subject\":\"audit-log\""));
-      assertEquals(List.of(), events("command default set ok"));
+      assertEquals(List.of(), audit.events("command default set ok"));
       assertNoSecret();
     }
   }
@@ -191,10 +158,10 @@ class AuditLogTest {
       check(direct, "CONFIG SET audit-log yes", "+OK|");
       checkContains(
           direct, "MULTI; ACL SETUSER far on >s3cret ~* +@all; ACL SETUSER b +no; EXEC", "-ERR");
-      await("command default acl|setuser far multi pending");
-      await("command default acl|setuser far multi ok");
-      await("command default acl|setuser b multi failed ERR");
-      assertEquals(List.of(), events("command default acl|setuser near ok"));
+      audit.await("command default acl|setuser far multi pending");
+      audit.await("command default acl|setuser far multi ok");
+      audit.await("command default acl|setuser b multi failed ERR");
+      assertEquals(List.of(), audit.events("command default acl|setuser near ok"));
 
       checkEndpoint(cluster.endpointPort(0), "near", "client");
       checkEndpoint(cluster.sidecarPort(0), "far", "forwarded_for");
@@ -208,13 +175,13 @@ class AuditLogTest {
       checkContains(client, "AUTH " + user + " s3cret-2", "WRONGPASS");
       check(client, "AUTH " + user + " s3cret; FLUSHALL", "+OK|+OK|");
       String flush = "command " + user + " flushall ok";
-      Eventually.holds("both shards have flushed", () -> events(flush).size() >= 2);
+      Eventually.holds("both shards have flushed", () -> audit.events(flush).size() >= 2);
       for (JsonNode event :
           List.of(
-              await("login " + user + " password refused wrong-password"),
-              await("login " + user + " password ok"),
-              events(flush).get(0),
-              events(flush).get(1))) {
+              audit.await("login " + user + " password refused wrong-password"),
+              audit.await("login " + user + " password ok"),
+              audit.events(flush).get(0),
+              audit.events(flush).get(1))) {
         assertEquals("127.0.0.1:" + socket.getLocalPort(), event.path(addressField).asText());
       }
     }

@@ -36,7 +36,10 @@ record KubeControlPlane(Workspace workspace, PodNetwork network) {
   Path startApiServer(int forwardedPort) throws IOException {
     CertificateAuthority authority = CertificateAuthority.create(Instant.now());
     CertificateAuthority.Pem server =
-        authority.issue("kubernetes", List.of("127.0.0.1", PodNetwork.GATEWAY), Instant.now());
+        authority.issue(
+            "kubernetes",
+            List.of("127.0.0.1", PodNetwork.GATEWAY, "kubernetes.default.svc"),
+            Instant.now());
     Path trusted = workspace.write("ca.crt", authority.pem().certificate());
     Path certificate = workspace.write("tls.crt", server.certificate());
     Path key = workspace.write("tls.key", server.key());
