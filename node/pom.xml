@@ -179,6 +179,20 @@
             </configuration>
           </execution>
           <execution>
+            <!-- Maven renews the jar only when a file in it changes. Without this one, the manifest
+                 would lack a library that a module has added since the last build. -->
+            <id>list-of-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <prefix>lib</prefix>
+              <outputFile>${project.build.outputDirectory}/META-INF/libraries.txt</outputFile>
+            </configuration>
+          </execution>
+          <execution>
             <id>libraries-of-s3</id>
             <phase>prepare-package</phase>
             <goals>
