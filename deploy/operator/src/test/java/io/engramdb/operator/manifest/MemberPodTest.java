@@ -52,6 +52,7 @@ class MemberPodTest {
             "shards: 3",
             "replicas: 4",
             "parameters: {timeout: 5}",
+            "parameters: {oidc-issuer: 'https://login.example.com'}",
             "size: {storage: 1Ti}",
             "users: [{name: a, secret: a}]")) {
       assertEquals(revision(""), revision(live), live);
@@ -63,6 +64,7 @@ class MemberPodTest {
             "parameters: {maxclients: 5}",
             "dataTiering: {size: 1Gi}",
             "encryption: {keySecret: keys}",
+            "parameters: {oidc-issuer: 'https://kubernetes.default.svc.cluster.local'}",
             "pod: {userIds: Platform}",
             "pod: {annotations: {a: b}}")) {
       assertNotEquals(revision(""), revision(rolling), rolling);

@@ -20,52 +20,68 @@ import io.engramdb.node.net.Eventually;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.oidc.TestIssuer;
 import io.engramdb.testing.FreePorts;
+import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Login with OpenID Connect on one real node, whose default user has a password. */
 @NullMarked
 @Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SharedFixture
 @Tag("cluster")
 class OidcLoginTest {
   private static final String WRONGPASS =
       "-WRONGPASS invalid username-password pair or user is disabled.|";
 
-  private final int endpointPort = FreePorts.one();
   private final List<RespSocket> sockets = new ArrayList<>();
   private TestIssuer issuer;
   private AuditFile audit;
   private LoneNode node;
+  private int endpointPort;
+
+  @BeforeAll
+  void startNode(@TempDir Path directory) throws Exception {
+    endpointPort = FreePorts.one();
+    node = new LoneNode(directory, "--endpoint-port", "" + endpointPort);
+    check(node.client, "CONFIG SET requirepass s3cret", "+OK|");
+  }
+
+  @AfterAll
+  void stopNode() throws IOException {
+    node.close();
+  }
 
   @BeforeEach
-  void start(@TempDir Path root) throws Exception {
+  void startIssuerAndTrail(@TempDir Path directory) throws Exception {
     issuer = new TestIssuer();
-    audit = AuditFile.open(root.resolve("engram.log"));
-    Path directory = Files.createDirectory(root.resolve("node"));
-    node = new LoneNode(directory, "--audit-log", "yes", "--endpoint-port", "" + endpointPort);
-    check(node.client, "ACL SETUSER app on ~* +@all; ACL SETUSER ops on +@all", "+OK|+OK|");
-    check(node.client, "CONFIG SET requirepass s3cret; " + issuer.configSet(), "+OK|+OK|");
+    audit = AuditFile.open(directory.resolve("engram.log"));
+    check(node.client, "ACL SETUSER app on ~* +@all; ACL SETUSER ops reset on +@all", "+OK|+OK|");
+    check(node.client, issuer.configSet() + " audit-log yes", "+OK|");
     node.await("oidc", fields -> "1".equals(fields.get("oidc_keys")));
   }
 
   @AfterEach
-  void stopAndFindNoSecret() throws IOException {
+  void stopAndFindNoSecret() throws Exception {
     try (var _ = issuer;
-        var _ = audit;
-        var _ = node) {
-      for (RespSocket socket : sockets) {
-        socket.close();
+        var _ = audit) {
+      while (!sockets.isEmpty()) {
+        sockets.removeLast().close();
       }
+      check(node.client, "CONFIG SET audit-log no oidc-issuer \"\"", "+OK|");
+      audit.await("stopped");
     }
     String log = audit.text();
     assertFalse(log.contains("s3cret") || log.contains("eyJ"), log);
@@ -169,6 +185,7 @@ class OidcLoginTest {
   }
 
   @Test
+  @Tag("long")
   void unknownKeysShareFetchesAndASilentIssuerDelaysNobodyElse() throws Exception {
     issuer.hang();
     List<RespSocket> strangers = new ArrayList<>();
