@@ -32,7 +32,8 @@ class StoredAccessSettingsTest {
     FeatureVersionTest.unpackFixture("access-settings.zip", data, withSnapshot);
     // With this file, the node contacts no issuer.
     Path keys = Files.writeString(root.resolve("keys.json"), "{\"keys\":[]}");
-    try (LoneNode node = new LoneNode(data, "--oidc-jwks-file", keys.toString())) {
+    try (LoneNode node =
+        new LoneNode(data, "--cluster-id", "c".repeat(40), "--oidc-jwks-file", keys.toString())) {
       for (Map.Entry<String, String> stored : STORED.entrySet()) {
         checkContains(node.client, "CONFIG GET " + stored.getKey(), "|" + stored.getValue() + "|");
       }
