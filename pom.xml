@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.engramdb</groupId>
   <artifactId>engram</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Engram</name>
   <description>A durable, Redis-compatible in-memory database</description>

@@ -2,7 +2,7 @@
 name: engram
 
 x-container: &container
-  image: ${ENGRAM_IMAGE:-localhost/engram:0.4.0}
+  image: ${ENGRAM_IMAGE:-localhost/engram:0.5.0}
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]

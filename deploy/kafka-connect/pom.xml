@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.engramdb</groupId>
     <artifactId>deploy</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>kafka-connect</artifactId>
   <name>Engram Kafka Connect source</name>

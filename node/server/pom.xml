@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.engramdb</groupId>
     <artifactId>engram</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>node-server</artifactId>
