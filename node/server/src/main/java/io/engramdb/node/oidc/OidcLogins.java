@@ -226,7 +226,7 @@ final class OidcLogins implements JwtVerifier {
     }
   }
 
-  long waitingLogins() {
-    return attempts.values().stream().filter(attempt -> attempt.state != State.DONE).count();
+  int waitingLogins() {
+    return (int) attempts.values().stream().filter(attempt -> attempt.state != State.DONE).count();
   }
 }
