@@ -32,8 +32,14 @@ final class SecretNames {
     }
   }
 
-  /** Also finds a password with a line break at its end, or after {@code user:} or {@code user}. */
+  /**
+   * Also finds a password with a line break at its end, or after {@code user:} or {@code user}. A
+   * very long name counts as secret unread, because those checks copy it several times.
+   */
   boolean isSecret(String name) {
+    if (name.length() > JwtLogin.MAX_TOKEN_BYTES) {
+      return true;
+    }
     String stripped = name.strip();
     return TOKEN.matcher(name).region(0, Math.min(name.length(), SEARCHED_CHARS)).find()
         || isPassword(name)

@@ -88,6 +88,7 @@ class LayeringTest {
             "ShardContext",
             "StorageAssembly",
             "PeerAssembly",
+            "OidcAssembly",
             "AccessAssembly",
             "ClientAssembly",
             "BackupAssembly",
