@@ -21,7 +21,7 @@ async function chooseSize(ui) {
   await ui.open("/create");
   await ui.fill({ Shards: "2" });
   await ui.see("4 data nodes and 2 small log voters", summary);
-  await ui.see(/^512 MiB$/, summary);
+  await ui.see(/^752 MiB$/, summary);
   await ui.see(/^2 GiB of .* in all/, summary);
   await ui.fill({ Shards: "30", "Replicas per shard": "2" });
   const largest = field(ui, "Node type").getByRole("option").last();
