@@ -69,7 +69,7 @@ provide_long_suite_tools() {
   [[ $1 =~ install|kubernetes ]] && provide_container_tools
   [[ $1 =~ arm64 ]] && provide_arm64_java
   [[ $1 =~ cluster ]] && provide_cluster_tools
-  [[ $1 =~ cluster|kubernetes ]] && provide_programs weed seaweedfs seaweedfs=4.18
+  [[ $1 =~ cluster|install|kubernetes ]] && provide_programs weed seaweedfs seaweedfs=4.18
   [[ $1 =~ install ]] && provide_programs docker-compose compose docker-compose=5.5.1
   [[ $1 =~ kubernetes ]] &&
     provide_programs 'etcd helm kubectl kube-apiserver kube-controller-manager kube-scheduler' \

@@ -17,7 +17,7 @@ final class BareAccount {
   private static final String ENTER =
       """
       #!/bin/sh
-      exec unshare --mount sh -ec '
+      exec %s unshare --mount sh -ec '
         [ ! -d /usr/lib/jvm ] || mount -t tmpfs none /usr/lib/jvm
         mount -t tmpfs none "$0/bin"
         cd "$0/bin"
@@ -33,11 +33,16 @@ final class BareAccount {
   private final Path enter;
 
   BareAccount(Path directory) throws IOException {
+    this(directory, "");
+  }
+
+  /** Each program of the user runs behind these shell words, which enter a namespace. */
+  BareAccount(Path directory, String namespace) throws IOException {
     this.directory = directory;
     Artifacts.run("chmod", "755", directory.toString());
     Artifacts.run("install", "-d", "-o", "65534", home().toString());
     Files.createDirectory(directory.resolve("bin"));
-    enter = script("enter", ENTER);
+    enter = script("enter", ENTER.formatted(namespace));
   }
 
   Path home() {
@@ -51,9 +56,12 @@ final class BareAccount {
     return Command.run(Duration.ofMinutes(15), null, Map.of(), command).orFail().out();
   }
 
-  /** Returns a script that runs the program as this user. */
-  Path wrap(Path program) throws IOException {
-    return script("wrapper", "#!/bin/sh\nexec '%s' '%s' \"$@\"\n".formatted(enter, program));
+  /** Returns a script that runs the program as this user, with further variables. */
+  Path wrap(Path program, Map<String, String> environment) throws IOException {
+    StringBuilder variables = new StringBuilder();
+    environment.forEach((name, value) -> variables.append(" '%s=%s'".formatted(name, value)));
+    return script(
+        "wrapper", "#!/bin/sh\nexec '%s' env%s '%s' \"$@\"\n".formatted(enter, variables, program));
   }
 
   private Path script(String name, String text) throws IOException {

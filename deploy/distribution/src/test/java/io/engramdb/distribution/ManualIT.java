@@ -155,7 +155,7 @@ class ManualIT {
                 "sh",
                 "-ec",
                 mounts + "ip link set lo up; \"$0\" \"$1\"",
-                user.wrap(Path.of("bash")).toString(),
+                user.wrap(Path.of("bash"), Map.of()).toString(),
                 script.toString())
             .orFail()
             .out();
