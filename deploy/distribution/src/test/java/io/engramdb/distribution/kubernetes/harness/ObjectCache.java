@@ -1,6 +1,7 @@
 package io.engramdb.distribution.kubernetes.harness;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.NullMarked;
 /** Watches the objects of all namespaces, so that polling them costs no requests. */
 @NullMarked
 final class ObjectCache {
+  private static final String SERVICE_NAME = "kubernetes.io/service-name";
+
   private final KubernetesClient client;
   private final Map<Class<?>, Store<?>> stores = new ConcurrentHashMap<>();
 
@@ -36,9 +39,12 @@ final class ObjectCache {
         .map(type::cast);
   }
 
+  /** Matches by label, as kube-proxy does: the API server's own slice has no owner. */
   List<EndpointSlice> slices(Service service) {
+    ObjectMeta wanted = service.getMetadata();
     return all(EndpointSlice.class).stream()
-        .filter(slice -> slice.hasOwnerReferenceFor(service))
+        .filter(slice -> wanted.getNamespace().equals(slice.getMetadata().getNamespace()))
+        .filter(slice -> wanted.getName().equals(slice.getMetadata().getLabels().get(SERVICE_NAME)))
         .toList();
   }
 
