@@ -89,11 +89,11 @@ final class EvictionCycle {
         || limitBytes() == 0
         || keyspaces.access().policy == EvictionPolicy.NOEVICTION
         || !keyspaces.exceeds(limitBytes())
-        || limits.admission.isReadOnly()
-        || !turn.mayRemove()) {
+        || limits.admission.isReadOnly()) {
       return;
     }
-    if (keyspaces.usedBytes() <= toleratedBytes) {
+    // An eviction that waits for the log is no reason to refuse a script: its writes wait too.
+    if (!turn.mayRemove() || keyspaces.usedBytes() <= toleratedBytes) {
       limits.makesRoom = true;
       return;
     }

@@ -492,6 +492,11 @@ public final class Shard {
     return !mayWrite || state != ShardState.LEADING || storageKeepsUp();
   }
 
+  /** Evicts as {@link #admits} does, for work that starts later than that. Between commands. */
+  public void evictExcess() {
+    eviction.makeRoom();
+  }
+
   /** Whether the log, the collector, the flash tier and subscribers keep up with writes. */
   public boolean hasRoomForWrites() {
     return storageKeepsUp() && !heldKeys.isThrottled();

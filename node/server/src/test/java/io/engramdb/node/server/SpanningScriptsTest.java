@@ -173,6 +173,24 @@ class SpanningScriptsTest {
   }
 
   @Test
+  void aCacheThatFillsAfterTheRequestHasArrivedEvictsForItsScript() throws Exception {
+    check(client, "CONFIG SET maxmemory-policy volatile-lru maxmemory 1mb", "+OK|");
+    try {
+      String late = eval("return redis.call('incrby', 'a', 7)");
+      pipeline(client, "MULTI; " + eval(SIGNAL + AWAIT, "2 b a full") + "; " + late);
+      client.send("EXEC\r\n");
+      awaitSignals(1);
+      check(cluster.direct(0), "SET {b}large x EX 1000", "+OK|");
+      check(cluster.direct(0), "SETRANGE {b}large 2000000 x", ":2000001|");
+      subscribe("full");
+      assertEquals("*2|$-1|:7|", client.reply());
+      check(client, "EXISTS {b}large", ":0|");
+    } finally {
+      check(client, "CONFIG SET maxmemory 0 maxmemory-policy noeviction", "+OK|");
+    }
+  }
+
+  @Test
   void anErrorKeepsEarlierWritesAndALimitDropsThem() throws Exception {
     String incr = "redis.call('incr', 'a') redis.call('incr', 'b') ";
     checkContains(client, eval(incr + "error('stop')"), "stop");

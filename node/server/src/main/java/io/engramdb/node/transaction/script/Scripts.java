@@ -99,6 +99,8 @@ public final class Scripts implements ScriptHost.WorkerPool, ScriptRunner {
       Attempt attempt,
       Invocation command,
       Function<Invocation, CompletableFuture<CommandResult>> crossings) {
+    // Writes since the request's admission may have left a cache above its limit.
+    host.shard().evictExcess();
     PortableScript script;
     try {
       script = host.scripts().export(tools.live(), command.spec(), command.args());
