@@ -14,21 +14,6 @@ import org.jspecify.annotations.NullMarked;
 /** A user without privileges who sees no Java, Maven or conda tool. Creating one needs root. */
 @NullMarked
 final class BareAccount {
-  private static final String ENTER =
-      """
-      #!/bin/sh
-      exec %s unshare --mount sh -ec '
-        [ ! -d /usr/lib/jvm ] || mount -t tmpfs none /usr/lib/jvm
-        mount -t tmpfs none "$0/bin"
-        cd "$0/bin"
-        ln -s /usr/bin/* .
-        rm -f java* mvn* *mamba conda sudo
-        cd "$0/home"
-        exec setpriv --reuid=65534 --regid=65534 --clear-groups env -i HOME="$PWD" PATH="$0/bin" \\
-          MAVEN_OPTS="-Duser.home=$PWD" "$@"
-      ' "$(dirname "$0")" "$@"
-      """;
-
   private final Path directory;
   private final Path enter;
 
@@ -42,7 +27,24 @@ final class BareAccount {
     Artifacts.run("chmod", "755", directory.toString());
     Artifacts.run("install", "-d", "-o", "65534", home().toString());
     Files.createDirectory(directory.resolve("bin"));
-    enter = script("enter", ENTER.formatted(namespace));
+    enter = script("enter", entryScript(namespace));
+  }
+
+  private static String entryScript(String namespace) {
+    return """
+    #!/bin/sh
+    exec %s unshare --mount sh -ec '
+      [ ! -d /usr/lib/jvm ] || mount -t tmpfs none /usr/lib/jvm
+      mount -t tmpfs none "$0/bin"
+      cd "$0/bin"
+      ln -s /usr/bin/* .
+      rm -f java* mvn* *mamba conda sudo
+      cd "$0/home"
+      exec setpriv --reuid=65534 --regid=65534 --clear-groups env -i HOME="$PWD" PATH="$0/bin" \\
+        MAVEN_OPTS="-Duser.home=$PWD" "$@"
+    ' "$(dirname "$0")" "$@"
+    """
+        .formatted(namespace);
   }
 
   Path home() {
