@@ -3,6 +3,7 @@ package io.engramdb.control.cli;
 import io.engramdb.control.sso.SsoSettings;
 import io.engramdb.control.sso.SsoSettings.ClientSecret;
 import io.engramdb.control.worker.Failures;
+import io.engramdb.node.config.OidcParameters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -102,10 +103,11 @@ final class SsoOptions {
       return null;
     }
     check(
-        SsoSettings.isProtected(issuer)
+        OidcParameters.isSecure(issuer.toASCIIString())
             && issuer.getQuery() == null
             && issuer.getFragment() == null,
-        "--oidc-issuer is an HTTPS URL without a query. HTTP is accepted only on loopback");
+        "--oidc-issuer is an HTTPS URL without a user or a query. HTTP is accepted only on"
+            + " loopback");
     if (clientId == null || clientId.isBlank() || publicUrl == null) {
       throw wrongUse("--oidc-issuer needs --oidc-client-id and --public-url");
     }

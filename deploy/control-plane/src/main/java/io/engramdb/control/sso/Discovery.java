@@ -4,6 +4,7 @@ import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.oauth2.sdk.id.Issuer;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderConfigurationRequest;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import io.engramdb.node.config.OidcParameters;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -89,7 +90,7 @@ final class Discovery {
   }
 
   private static void requireProtected(String name, @Nullable URI url) throws IOException {
-    if (url == null || !SsoSettings.isProtected(url)) {
+    if (url == null || !OidcParameters.isSecure(url.toASCIIString())) {
       throw new IOException("its %s must be an HTTPS URL, but is %s".formatted(name, url));
     }
   }

@@ -1,8 +1,6 @@
 package io.engramdb.control.sso;
 
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
@@ -39,16 +37,5 @@ public record SsoSettings(
 
   public URI redirectUri() {
     return URI.create(publicOrigin + PAGE);
-  }
-
-  /** Returns whether a URL uses HTTPS, or HTTP on this machine. */
-  public static boolean isProtected(URI url) {
-    String host = url.getHost();
-    if (host == null) {
-      return false;
-    }
-    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
-    boolean loopback = literal == null ? host.equals("localhost") : literal.isLoopbackAddress();
-    return "https".equals(url.getScheme()) || ("http".equals(url.getScheme()) && loopback);
   }
 }

@@ -91,7 +91,7 @@ public final class JwtLogin {
     return user.enabled() ? null : JwtRefusal.DISABLED_USER;
   }
 
-  /** Whoever may edit a managed cluster's parameters must not gain the manager's permissions. */
+  /** A user who edits a managed cluster's parameters must not gain the manager's permissions. */
   private boolean isReserved(String name) {
     Management management = users.settings().management;
     return users.isInternal(name) || (management != null && management.isDedicatedManager(name));
