@@ -39,7 +39,7 @@ function AuditTable({ filter }: { filter: Filter }) {
           Time: (entry) => <Timestamp seconds={entry.Time} />,
           Caller: (entry) => (
             <Captioned caption={`${entry.Via}, ${entry.Address}`}>
-              <code>{entry.AccessKeyId}</code>
+              <code className="caller">{entry.AccessKeyId}</code>
             </Captioned>
           ),
           Action: (entry) =>
