@@ -16,15 +16,30 @@ final class Report {
   private long unknownWrites;
   private long lostWrites;
   private long staleReads;
+  private long terms;
+  private long elections;
 
-  /** Adds a round and returns its summary. */
-  String addRound(Fault fault, List<Operation> history) {
+  /** The elections before the first fault do not count. */
+  void startAt(long termSum) {
+    terms = termSum;
+  }
+
+  /** Adds a round, after which the shards' terms have the given sum, and returns its summary. */
+  String addRound(Fault fault, List<Operation> history, long termSum) {
     long outageMs = HistoryMetrics.longestOutage(history).toMillis();
     outagesMs.computeIfAbsent(fault, _ -> new ArrayList<>()).add(outageMs);
     operations += history.size();
     unknownWrites += history.stream().filter(op -> !op.isKnown()).count();
     staleReads += HistoryMetrics.staleReads(history);
-    return String.format(Locale.ROOT, "%5d operations, outage %5d ms", history.size(), outageMs);
+    long newTerms = termSum - terms;
+    terms = termSum;
+    elections += newTerms;
+    return String.format(
+        Locale.ROOT,
+        "%5d operations, outage %5d ms, %d elections",
+        history.size(),
+        outageMs,
+        newTerms);
   }
 
   void addReads(Map<Route, Long> counts) {
@@ -60,9 +75,10 @@ final class Report {
             System.out.printf(Locale.ROOT, "%s reads: %d%n", SoakOptions.label(route), count));
     System.out.printf(
         Locale.ROOT,
-        "lost writes: %d%nstale reads: %d%nlongest outage: %d ms%n",
+        "lost writes: %d%nstale reads: %d%nelections: %d%nlongest outage: %d ms%n",
         lostWrites,
         staleReads,
+        elections,
         longestMs);
   }
 }

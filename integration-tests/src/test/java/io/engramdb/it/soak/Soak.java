@@ -43,6 +43,7 @@ final class Soak {
   void run(SoakOptions options) throws IOException {
     testbed.heal();
     WarmUp.run(testbed.members(), options.warmUp(), this::runWithoutFault);
+    report.startAt(testbed.termSum());
     Random random = new Random(options.seed());
     List<Fault> pending = new ArrayList<>();
     long endNs = System.nanoTime() + Duration.ofMinutes(options.minutes()).toNanos();
@@ -113,7 +114,7 @@ final class Soak {
     load.awaitWrite();
     report.addReads(load.awaitReads());
     List<Operation> history = load.finish();
-    System.out.println(report.addRound(fault, history));
+    System.out.println(report.addRound(fault, history, testbed.termSum()));
     check(round, history);
     if (fault == Fault.ALL_CLOCKS_FAST || fault == Fault.ALL_CLOCKS_SLOW) {
       ClockCorrection.check(testbed);

@@ -175,6 +175,16 @@ final class Testbed {
         });
   }
 
+  /** The sum of the two shards' terms, which each election increases. */
+  long termSum() {
+    return await(
+        "the primaries report their terms",
+        () ->
+            Optional.of(
+                Long.parseLong(primaryOf(0).raftField("raft_term"))
+                    + Long.parseLong(primaryOf(1).raftField("raft_term"))));
+  }
+
   /** Repeats an idempotent command with a key until the primary executes it. */
   Reply onPrimary(String... command) {
     return inRegion(0, command);
