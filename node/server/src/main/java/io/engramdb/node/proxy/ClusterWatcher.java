@@ -136,8 +136,7 @@ final class ClusterWatcher {
       }
     }
     if (liveLinks() > 0 || needsLogin()) {
-      lastAnswerMs = nowMs;
-      refused = false;
+      noteAnswer();
     } else if (nowMs >= nextWarningMs && !hasAnswerWithin(LOGIN_RETRY_MS)) {
       nextWarningMs = nowMs + WARNING_MS;
       LOG.warn("Cannot reach the cluster, and keeps trying: {}", failure);
@@ -145,6 +144,11 @@ final class ClusterWatcher {
     if (links.size() < LINKS) {
       nextAddress().ifPresent(address -> links.add(new WatchLink(this, dialer, address)));
     }
+  }
+
+  private void noteAnswer() {
+    lastAnswerMs = nowMs;
+    refused = false;
   }
 
   private void logIn(WatchLink link) {
@@ -202,6 +206,8 @@ final class ClusterWatcher {
       offers.clear();
       links.remove(link);
       links.add(link);
+      // Clients are served from here on, so the readiness must not wait for the next tick.
+      noteAnswer();
       merge();
     }
   }
