@@ -122,14 +122,18 @@ class StoreArchiveTest {
     node.await("persistence", facts -> Long.parseLong(facts.get("archive_segments")) > 0);
     Files.move(parent, aside);
     Files.writeString(parent, "no directory any more");
-    for (int i = 0; i < 24; i++) {
-      megabyte(node, i);
+    // The log is cut by whole segments of 8 MiB, and only up to the snapshot before the newest.
+    for (int round = 0; round < 4; round++) {
+      long saves = node.number("persistence", "rdb_saves");
+      for (int i = 0; i < 9; i++) {
+        megabyte(node, i);
+      }
+      node.await("persistence", facts -> Long.parseLong(facts.get("rdb_saves")) > saves);
     }
     node.await(
         "persistence",
         facts ->
             facts.get("archive_status").equals("failing")
-                && Long.parseLong(facts.get("rdb_saves")) >= 2
                 && facts.get("rdb_bgsave_in_progress").equals("0")
                 && Long.parseLong(facts.get("archive_lag_bytes")) > 20 << 20);
     assertEquals(0, node.number("raft", "raft_first_index"), "nothing may be cut");
