@@ -67,9 +67,20 @@ record SeriesQueries(SearchNode node) implements CommandFamily {
         .whenComplete((_, _) -> attempt.close())
         .exceptionally(
             failure -> {
-              RuntimeException cause = Failures.causeOf(failure);
-              boolean isBusy = attempt.hasCompeted() && cause.equals(CommandError.DOES_NOT_FIT);
-              throw isBusy ? SeriesPart.BUSY : cause;
+              throw explain(attempt, Failures.causeOf(failure));
             });
+  }
+
+  /** Other queries can leave too little memory even to parse a request. */
+  RuntimeException failedToStart(RuntimeException failure) {
+    try (QueryTurns.Attempt attempt = node.turns().beginPart()) {
+      return explain(attempt, failure);
+    }
+  }
+
+  /** Tells the other node whether its query may fit later. */
+  private static RuntimeException explain(QueryTurns.Attempt attempt, RuntimeException cause) {
+    boolean isBusy = attempt.hasCompeted() && cause.equals(CommandError.DOES_NOT_FIT);
+    return isBusy ? SeriesPart.BUSY : cause;
   }
 }

@@ -51,6 +51,11 @@ record ShardService(SearchNode node) implements PartServer.Handler {
     throw SearchErrors.unsupported("this kind of search request");
   }
 
+  @Override
+  public RuntimeException failedToStart(PartRequest message, RuntimeException failure) {
+    return message.hasSeries() ? new SeriesQueries(node).failedToStart(failure) : failure;
+  }
+
   /** Users from configuration files may differ between nodes, and a replica's may be outdated. */
   private void checkPermission(Request request, IndexDefinition index) {
     String user = request.user();

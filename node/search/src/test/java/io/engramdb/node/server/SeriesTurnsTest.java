@@ -1,6 +1,7 @@
 package io.engramdb.node.server;
 
 import static io.engramdb.node.server.Pipelines.check;
+import static io.engramdb.node.server.Pipelines.checkContains;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,14 +32,7 @@ class SeriesTurnsTest {
   @Test
   void simultaneousQueriesWaitTheirTurn(@TempDir Path root) throws Exception {
     try (TestCluster cluster = new TestCluster(root, 2)) {
-      for (int node = 0; node < 2; node++) {
-        cluster.start(
-            node, List.of(node), "cluster-enabled yes", "cluster-slots " + SLOTS.get(node));
-      }
-      for (int node = 0; node < 2; node++) {
-        cluster.await(node, "MODULE LIST", "timeseries");
-        cluster.await(node, "CLUSTER INFO", "cluster_state:ok");
-      }
+      start(cluster);
       RespSocket endpoint = cluster.endpoint(0);
       for (int i = 0; i < 50; i++) {
         check(endpoint, "TS.ADD s" + i + " 0 1 LABELS l v; TS.ADD s" + i + " 1999 1", ":0|:1999|");
@@ -59,6 +53,41 @@ class SeriesTurnsTest {
       }
       String tooLarge = clients.getFirst().ask(SUM.replace("l=v", "l=w"));
       assertTrue(tooLarge.startsWith("-OOM"), tooLarge);
+    }
+  }
+
+  @Test
+  void aQueryWaitsIfAnotherShardHasNoMemoryToStartItsPart(@TempDir Path root) throws Exception {
+    try (TestCluster cluster = new TestCluster(root, 2)) {
+      start(cluster);
+      RespSocket endpoint = cluster.endpoint(0);
+      check(endpoint, "TS.ADD s 0 1 LABELS l v; FT.CREATE texts SCHEMA n NUMERIC", ":0|+OK|");
+      for (int i = 0; i < 100; i++) {
+        check(endpoint, "HSET text" + i + " n " + i + " text " + "x".repeat(40_000), ":2|");
+      }
+      // The cursor keeps megabytes of the queries' share, which the replies then shrink.
+      String cursor = "FT.AGGREGATE texts * LOAD 2 @n @text SORTBY 2 @n ASC MAX 100 WITHCURSOR";
+      checkContains(cluster.direct(1), cursor + " COUNT 1", "xxx");
+      TestNode other = cluster.nodes().get(1);
+      long bytes = other.onShard(shard -> shard.memory().budget().availableBytes());
+      other.runOnShard(shard -> shard.memory().budget().charge(Use.REPLIES, bytes));
+
+      RespSocket client = cluster.direct(0);
+      client.send("TS.QUERYINDEX l=v\r\n");
+      // Gives the first attempt time to be refused.
+      check(cluster.direct(0), "BLPOP {b}none 0.3", "*-1|");
+      other.runOnShard(shard -> shard.memory().budget().charge(Use.REPLIES, -bytes));
+      assertEquals("*1|$1|s|", client.reply());
+    }
+  }
+
+  private static void start(TestCluster cluster) throws Exception {
+    for (int node = 0; node < 2; node++) {
+      cluster.start(node, List.of(node), "cluster-enabled yes", "cluster-slots " + SLOTS.get(node));
+    }
+    for (int node = 0; node < 2; node++) {
+      cluster.await(node, "MODULE LIST", "timeseries");
+      cluster.await(node, "CLUSTER INFO", "cluster_state:ok");
     }
   }
 

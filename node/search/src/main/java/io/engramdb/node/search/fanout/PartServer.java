@@ -45,6 +45,11 @@ public final class PartServer {
   public interface Handler {
     /** May throw. The future must complete on the shard thread; closing the budget cancels it. */
     CompletableFuture<EncodedPart> run(PartRequest request, QueryBudget budget);
+
+    /** What to report for a request that was refused memory or has thrown in {@link #run}. */
+    default RuntimeException failedToStart(PartRequest request, RuntimeException failure) {
+      return failure;
+    }
   }
 
   private record Key(String caller, long id) {}
@@ -148,7 +153,7 @@ public final class PartServer {
         Futures.whenDone(
             handler.run(request, budget), this::finish, thrown -> finish(null, thrown));
       } catch (RuntimeException e) {
-        finish(null, e);
+        finish(null, handler.failedToStart(request, e));
       }
     }
 
