@@ -39,9 +39,6 @@ final class CommitFeed implements LogListener {
   /** Notices that are handled before other work of the thread gets its turn. */
   private static final int NOTICES_PER_RUN = 256;
 
-  /** Bytes of records after which the event loop serves its sockets, however many more wait. */
-  private static final int BYTES_PER_SLICE = 256 << 10;
-
   private static final long PACER_POLL_NANOS = 2_000_000;
 
   /** Hears the notices on the shard's thread. */
@@ -95,13 +92,11 @@ final class CommitFeed implements LogListener {
   private final AtomicLong heardIndex = new AtomicLong(-1);
   private final Runnable drain = this::drain;
   private final @Nullable ReplayPrefetch prefetch;
+  private final ReplaySlice slice;
   private volatile boolean discarded;
 
   /** From an election to its end. A successor replays at full speed, because clients wait. */
   private volatile boolean elected;
-
-  /** Bytes delivered in the current slice. Shard thread only. */
-  private int sliceBytes;
 
   CommitFeed(
       ShardScheduler scheduler,
@@ -114,6 +109,7 @@ final class CommitFeed implements LogListener {
     maxBacklogBytes = budget.queueLimitBytes(MAX_BACKLOG_BYTES);
     room = new Semaphore(limitBytes);
     pacer = budget.pacer();
+    slice = new ReplaySlice(scheduler);
     this.scheduler = scheduler;
     this.handler = handler;
     this.onFailure = onFailure;
@@ -241,8 +237,9 @@ final class CommitFeed implements LogListener {
 
   private void drain() {
     scheduled.set(false);
+    slice.startTask();
     for (int i = 0; i < NOTICES_PER_RUN; i++) {
-      if (sliceBytes >= BYTES_PER_SLICE) {
+      if (slice.isFull()) {
         return;
       }
       Queued next = queue.isEmpty() || awaitsColdValues() ? null : queue.poll();
@@ -253,16 +250,17 @@ final class CommitFeed implements LogListener {
       if (discarded) {
         return;
       }
-      sliceBytes += next.bytes();
-      if (sliceBytes >= BYTES_PER_SLICE) {
-        // The event loop would run a task from execute() before it polls its sockets.
-        scheduler.schedule(this::nextSlice, 0);
-      }
       try {
         next.notice().deliver(handler);
       } catch (ColdReadException unreadable) {
         discard();
         handler.replayFailed(unreadable);
+      }
+      slice.add(next.bytes());
+      if (slice.isFull()) {
+        // The event loop would run a task from execute() before it polls its sockets.
+        scheduler.schedule(this::nextSlice, 0);
+        return;
       }
     }
     if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
@@ -271,7 +269,7 @@ final class CommitFeed implements LogListener {
   }
 
   private void nextSlice() {
-    sliceBytes = 0;
+    slice.reset();
     drain();
   }
 

@@ -1,0 +1,71 @@
+package io.engramdb.node.durability;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.engramdb.node.base.MemoryBudget;
+import io.engramdb.node.sim.ManualScheduler;
+import io.engramdb.txlog.api.RecordKind;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** A timer stands for one iteration of the event loop, which also serves sockets and tasks. */
+class CommitFeedTest {
+  private final ManualScheduler scheduler = new ManualScheduler(0);
+  private final List<Long> delivered = new ArrayList<>();
+
+  @Test
+  void slowRecordsYieldAfter50Milliseconds() {
+    commit(12, new byte[10], 10);
+    assertEquals(List.of(5, 10, 12), countsAfterEachIteration(12));
+  }
+
+  @Test
+  void largeRecordsYieldAfter256KiB() {
+    commit(5, new byte[128 << 10], 0);
+    assertEquals(List.of(2, 4, 5), countsAfterEachIteration(5));
+  }
+
+  @Test
+  void fastSmallRecordsDoNotYield() {
+    commit(1000, new byte[10], 0);
+    assertEquals(List.of(1000), countsAfterEachIteration(1000));
+  }
+
+  @Test
+  void thePrimarysOwnCommitsDoNotYield() {
+    commit(12, null, 10);
+    assertEquals(List.of(12), countsAfterEachIteration(12));
+  }
+
+  private void commit(int count, byte[] payload, long msPerRecord) {
+    CommitFeed.Handler handler =
+        (CommitFeed.Handler)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CommitFeed.Handler.class},
+                (_, method, arguments) -> {
+                  assertEquals("committed", method.getName());
+                  delivered.add((Long) arguments[1]);
+                  scheduler.advance(msPerRecord);
+                  return null;
+                });
+    CommitFeed feed = new CommitFeed(scheduler, handler, _ -> {}, new MemoryBudget(1L << 30), null);
+    for (int index = 0; index < count; index++) {
+      feed.onCommitted(1, index, 1, index, RecordKind.DATA, payload, payload == null);
+    }
+  }
+
+  private List<Integer> countsAfterEachIteration(int total) {
+    scheduler.runReady();
+    List<Integer> counts = new ArrayList<>(List.of(delivered.size()));
+    while (delivered.size() < total && counts.size() < total) {
+      scheduler.runTimers();
+      counts.add(delivered.size());
+    }
+    assertEquals(LongStream.range(0, total).boxed().toList(), delivered);
+    return counts;
+  }
+}
