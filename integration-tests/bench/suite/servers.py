@@ -6,9 +6,11 @@ import signal
 import subprocess
 import tempfile
 import time
+from functools import partial
 from pathlib import Path
 
 from . import resp
+from .listeners import listens_alone
 from .processes import (
     BenchError,
     Child,
@@ -359,12 +361,16 @@ class EngramZones(Server):
         return list(self._ports)
 
     def replica_endpoints(self) -> list[int]:
+        """Waits until the primary no longer stands in for a restarted node's endpoint."""
         ports = []
-        for port in self._ports[1:]:
+        for pid, port in zip(self._pids[1:], self._ports[1:]):
             with resp.Resp(port) as replica:
                 setting = replica.ask("CONFIG", "GET", "endpoint-port")
             assert isinstance(setting, list)
-            ports.append(int(setting[1]))
+            endpoint = int(setting[1])
+            is_alone = partial(listens_alone, pid, endpoint)
+            await_true(is_alone, f"the standby leaves port {endpoint}", START_SECONDS)
+            ports.append(endpoint)
         return ports
 
     def kill_primary(self) -> None:
