@@ -29,6 +29,9 @@ add_server_flags() {
     -XX:+UseG1GC -XX:MaxGCPauseMillis=20
     # A full heap has no empty regions, and less garbage than G1 would bother to collect.
     -XX:+UnlockExperimentalVMOptions -XX:G1MixedGCLiveThresholdPercent=95 -XX:G1HeapWastePercent=1
+    # G1 fills a pause with old regions even if no free ones can take their objects. This limit is
+    # half of its reserve, which leaves the rest for young survivors.
+    -XX:G1OldCSetRegionThresholdPercent=5
     # Objects that survive two collections are data, so further copying is wasted.
     -XX:MaxTenuringThreshold=1
     # A nearly full heap is marked again and again. Looking for unused classes and compiled code
@@ -103,14 +106,27 @@ add_collector_flags() {
     # Keys and short strings live in arrays that fill one region each, which G1 never moves.
     "-XX:G1HeapRegionSize=${region}m"
     "-XX:NewSize=${least}m" "-XX:MaxNewSize=${most}m"
-    # One pause copies at least this fraction of the old regions, whatever the pause goal says.
-    "-XX:G1MixedGCCountTarget=$(($1 > 288 ? $1 / 36 : 8))"
+    # One pause copies at least this fraction of the old regions, whatever the other limits say.
+    "-XX:G1MixedGCCountTarget=$(($1 > 720 ? $1 / 36 : 20))"
   )
+}
+
+# young_mb HEAP_MB: prints the largest young generation. A larger one would raise the resident size
+# without shortening pauses. It would also take the regions that growing data need, so that a
+# collection finds none to copy to. From 256 MB, data fill so much that it must fit G1's reserve.
+young_mb() {
+  if [ "$1" -lt 256 ]; then
+    echo $(($1 / 8))
+  elif [ "$1" -lt 640 ]; then
+    echo $(($1 / 20))
+  else
+    echo $(($1 < 1024 ? 32 : $1 < 2048 ? $1 / 32 : 64))
+  fi
 }
 
 # add_heap_flags COMMAND ARGUMENT... A server's heap has a fixed size.
 add_heap_flags() {
-  local heap=${ENGRAM_HEAP:-} limit heap_mb machine_kb=0 young_mb
+  local heap=${ENGRAM_HEAP:-} limit heap_mb machine_kb=0 young
   if limit=$(memory_limit_mb /); then
     flags+=("-Dengram.memoryLimitMb=$limit")
   fi
@@ -127,10 +143,11 @@ add_heap_flags() {
     heap_mb=$((${limit:-$((machine_kb / 1024))} / 4))
   fi
 
+  young=$(young_mb "$heap_mb")
   if [ "$1" = host ]; then
     # Many shards: pages are touched only as they fill, the young generation does not grow with
     # the sum of their shares, and their event loops share a few buffer pools.
-    add_collector_flags "$heap_mb" 32
+    add_collector_flags "$heap_mb" $((young < 32 ? young : 32))
     flags+=(
       -Dio.netty.allocator.type=pooled -Dio.netty.allocator.numDirectArenas=4
       -Dio.netty.allocator.smallCacheSize=64
@@ -141,10 +158,7 @@ add_heap_flags() {
     return
   fi
 
-  # A larger young generation would raise the resident size without shortening pauses. It would
-  # also take the regions that growing data need, so that a collection finds none to copy to.
-  young_mb=$((heap_mb < 256 ? heap_mb / 8 : heap_mb < 1024 ? 32 : heap_mb / 32))
-  add_collector_flags "$heap_mb" $((young_mb < 64 ? young_mb : 64))
+  add_collector_flags "$heap_mb" "$young"
   if [ "$(size_mb "$heap")" -ge 2048 ] && [[ " $* " != *" --check-config "* ]]; then
     # Such a heap accepts values of 340 MB and more. Allocating one in untouched pages pauses the
     # process for seconds, which causes an election.

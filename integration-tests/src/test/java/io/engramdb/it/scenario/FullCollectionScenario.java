@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes with the heap of a 1 GB container are filled with one shape of data after another,
- * while they evict and take snapshots. No collector may fall back to a full collection.
+ * Three nodes are filled with one shape of data after another, while they evict and take snapshots.
+ * No collector may fall back to a full collection.
  */
 @Tag("long")
 class FullCollectionScenario {
@@ -42,31 +42,41 @@ class FullCollectionScenario {
   private long keys;
 
   @Test
-  void noNodeHasAFullCollection(@TempDir Path logs) throws IOException {
+  void theHeapOfA1GbContainerHasNoFullCollection(@TempDir Path logs) throws IOException {
+    turnOver("697m", BYTES_PER_SHAPE, logs);
+  }
+
+  /** Here a young generation of the usual size would not fit into G1's reserve. */
+  @Test
+  void aSmallHeapHasNoFullCollection(@TempDir Path logs) throws IOException {
+    turnOver("384m", BYTES_PER_SHAPE / 2, logs);
+  }
+
+  private void turnOver(String heap, long bytesPerShape, Path logs) throws IOException {
     ClusterOptions options =
         ClusterOptions.plain()
             .withoutClusterMode()
-            .with("--heap", "697m", "--set", "maxmemory-policy=allkeys-lru")
+            .with("--heap", heap, "--set", "maxmemory-policy=allkeys-lru")
             .withEnvironment(
                 Map.of("ENGRAM_JAVA_OPTS", "-Xlog:gc:file=" + logs + "/%p.log::filecount=0"));
     try (Cluster cluster = Cluster.start(options);
         RespClient client = cluster.connect(cluster.awaitPrimary(), CacheChecks.HUNG)) {
       for (Shape shape : List.of(hashes(), lists(), streams(), documents())) {
-        overfill(client, shape);
+        overfill(client, shape, bytesPerShape);
         assertEquals(List.of(), linesWith("Pause Full", logs), shape.name());
       }
       client.call("FLUSHALL").orFail();
-      overfill(client, hashes());
+      overfill(client, hashes(), bytesPerShape);
       assertEquals(List.of(), linesWith("Pause Full", logs), "after FLUSHALL");
       assertTrue(linesWith("(Mixed)", logs).size() > 100, "the logs show no compaction");
       cluster.assertAllAlive();
     }
   }
 
-  private void overfill(RespClient client, Shape shape) throws IOException {
+  private void overfill(RespClient client, Shape shape, long bytes) throws IOException {
     long evictedBefore = NodeInfo.of(client).number("evicted_keys");
     long keysPerPipeline = Math.ceilDiv(PIPELINE_BYTES, shape.bytes());
-    for (long sent = 0; sent < BYTES_PER_SHAPE; sent += keysPerPipeline * shape.bytes()) {
+    for (long sent = 0; sent < bytes; sent += keysPerPipeline * shape.bytes()) {
       for (long i = 0; i < keysPerPipeline; i++) {
         byte[] key = ("key:" + keys++).getBytes(US_ASCII);
         for (List<byte[]> request : shape.requests()) {
