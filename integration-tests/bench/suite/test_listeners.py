@@ -9,7 +9,7 @@ from .listeners import listens_alone
 
 
 class ListenersTest(unittest.TestCase):
-    def test_a_process_is_alone_only_after_the_standby_has_left(self):
+    def test_a_process_is_alone_only_after_the_standby_has_left(self) -> None:
         with socket.create_server(("127.0.0.1", 0), reuse_port=True) as handed_over:
             address = handed_over.getsockname()
             standby = subprocess.Popen(
