@@ -282,7 +282,11 @@ class ControlPlaneIT {
         "authentication: External",
         plane.refusal("UpdateCluster", "{ClusterName:'legacy', ACLName:'open-access'}"));
 
+    // Seven times the data of db.medium exceeds the volume of 1 GiB.
+    kube.kubectl("patch", "storageclass", "standard", "--patch={\"allowVolumeExpansion\":true}");
     plane.update("legacy", "NodeType:'db.medium'");
+    String requested = "--output=jsonpath={.spec.resources.requests.storage}";
+    assertEquals("2Gi", kube.kubectl("get", "pvc", "legacy-s1-m1", requested));
     fill(endpoint);
     JsonNode refused = plane.update("legacy", "NodeType:'db.small'");
     assertContains("would not fit", refused.path("StatusReason").asText());
