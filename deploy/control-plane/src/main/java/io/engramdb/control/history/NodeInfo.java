@@ -10,10 +10,14 @@ import java.util.stream.Collectors;
 public record NodeInfo(Map<String, String> fields) {
   private static final String COMMAND_PREFIX = "cmdstat_";
 
-  /** Left out, so that monitoring does not appear as load on an idle cluster. */
+  /**
+   * Left out, so that monitoring does not appear as load on an idle cluster. A client of the admin
+   * API starts with RESET.
+   */
   private static final Pattern MANAGEMENT =
       Pattern.compile(
-          "(acl|auth|client|cluster|config|engram|hello|hotkeys|info|keystats|latency|slowlog)\\b");
+          "(acl|auth|client|cluster|config|engram|hello|hotkeys|info|keystats|latency|reset"
+              + "|slowlog)\\b");
 
   static boolean isManagement(String command) {
     return MANAGEMENT.matcher(command).lookingAt();

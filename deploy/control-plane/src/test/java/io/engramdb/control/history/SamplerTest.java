@@ -39,7 +39,9 @@ class SamplerTest {
     assertEquals(5, first.get(Metric.REPLICA_LAG_RECORDS));
     assertNull(first.get(Metric.COMMANDS));
     Map<String, Map<Metric, Double>> second =
-        sample("cmdstat_get:calls=150 cmdstat_latency|histogram:calls=9", "cmdstat_get:calls=25");
+        sample(
+            "cmdstat_get:calls=150 cmdstat_latency|histogram:calls=9 cmdstat_reset:calls=20",
+            "cmdstat_get:calls=25");
     assertEquals(15, second.get("").get(Metric.COMMANDS));
     assertEquals(5, second.get("node/b").get(Metric.COMMANDS));
     assertEquals(90, second.get("node/b").get(Metric.MEMORY_BYTES));
