@@ -9,11 +9,18 @@ import io.engramdb.it.harness.Endpoint;
 import io.engramdb.it.harness.Reply;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.node.config.ConfigTable;
+import io.engramdb.node.config.OidcParameters;
 import io.engramdb.node.config.Parameter;
 import io.engramdb.node.orchestration.local.LocalCluster;
+import io.engramdb.node.orchestration.setup.CertificateAuthority;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,8 +41,12 @@ class ApplicationsIT {
   @TempDir Path directory;
   private TestPlane plane;
 
+  /** An OpenID Connect issuer that never answers. */
+  private ServerSocket silentIssuer;
+
   @BeforeEach
   void start() throws IOException {
+    silentIssuer = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
     plane = TestPlane.start(directory);
     plane.call("CreateParameterGroup", "{ParameterGroupName:'tuned', Family:'memorydb_redis7'}");
     plane.call("CreateSecurityGroup", "{SecurityGroupId:'sg-1', Cidrs:['127.0.0.0/8']}");
@@ -49,6 +60,7 @@ class ApplicationsIT {
   @AfterEach
   void stop() throws IOException {
     plane.close();
+    silentIssuer.close();
   }
 
   @Test
@@ -142,10 +154,14 @@ class ApplicationsIT {
     assertManaged();
   }
 
-  private static String end(JsonNode parameter, boolean highest) {
+  private String end(JsonNode parameter, boolean highest) {
+    String name = parameter.get("Name").asText();
     String allowed = parameter.get("AllowedValues").asText();
-    if (parameter.get("Name").asText().equals(EVENTS)) {
+    if (name.equals(EVENTS)) {
       return highest ? "AKEmn" : "";
+    }
+    if (OidcParameters.CLUSTER_WIDE.contains(name)) {
+      return highest ? oidcValue(name) : parameter.get("DefaultValue").asText();
     }
     if (allowed.contains("duration")) {
       return highest ? allowed.replaceFirst(".* up to ", "") : "1ms";
@@ -153,6 +169,19 @@ class ApplicationsIT {
     String[] ends = allowed.split(allowed.matches("-?\\d+-\\d*") ? "(?<=\\d)-" : ",", -1);
     String end = ends[highest ? ends.length - 1 : 0];
     return end.isEmpty() ? Long.toString(Long.MAX_VALUE) : end;
+  }
+
+  private String oidcValue(String name) {
+    return switch (name) {
+      case OidcParameters.ISSUER, OidcParameters.JWKS_URL ->
+          "https://127.0.0.1:" + silentIssuer.getLocalPort();
+      case OidcParameters.CA_CERT -> {
+        String pem = CertificateAuthority.create(Instant.now()).pem().certificate();
+        yield Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.US_ASCII));
+      }
+      case OidcParameters.USERS -> "default=* app=" + "v".repeat(32_000);
+      default -> "w".repeat(2048);
+    };
   }
 
   private void assertInForce(Map<String, String> values) throws IOException {
