@@ -88,7 +88,8 @@ class RestoreMemoryTest {
 
   @Test
   void manyEmptyStringsAreRefused() throws RdbRefusal {
-    byte[][] words = new byte[600_000][];
+    // A word takes two bytes in a stream's node. Fewer may fit, depending on G1's region size.
+    byte[][] words = new byte[(int) (AVAILABLE_BYTES / 2)][];
     Arrays.fill(words, new byte[0]);
     assertRefused(
         to -> {
@@ -97,7 +98,7 @@ class RestoreMemoryTest {
           to.streamState(new StreamState(1, FIRST, FIRST, StreamId.ZERO, 1));
           to.endKey();
         });
-    assertFunctionsRefused(Arrays.asList(words));
+    assertFunctionsRefused(Collections.nCopies(600_000, new byte[0]));
   }
 
   @Test

@@ -76,7 +76,7 @@ class AclDiffTest extends ServerClients {
 
   @Test
   void bothJudgeAlike(@TempDir Path directory) throws Exception {
-    try (ReferenceServer redis = ReferenceServer.redis(directory);
+    try (ReferenceServer redis = ReferenceServer.redis72(directory);
         RespSocket theirs = new RespSocket(redis.port);
         RespSocket ours = local.connect()) {
       compare(theirs, ours);

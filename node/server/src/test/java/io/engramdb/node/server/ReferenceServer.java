@@ -21,6 +21,11 @@ public final class ReferenceServer implements AutoCloseable {
         Objects.requireNonNullElse(System.getenv("ENGRAM_ORACLE"), "redis-server"), directory);
   }
 
+  /** For replies that Redis 7.2 changed. The machine's Redis may be older. */
+  public static ReferenceServer redis72(Path directory) throws Exception {
+    return namedBy("ENGRAM_ORACLE", "redis-server 7.2", directory);
+  }
+
   static ReferenceServer valkey(Path directory) throws Exception {
     return namedBy("VALKEY_SERVER", "valkey-server 9", directory);
   }
