@@ -101,6 +101,7 @@ class ChangesCopyTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void everyTimeOfAKeyIsPostponed(boolean fromSnapshot) throws Exception {
+    ReferenceServer.assumeRedis72();
     run(client, KEY_TIMES);
     send(client, List.of("XADD", "long", "1-1", "f", "v".repeat(1_100_000)));
     restore("l", "relative", "900000");

@@ -228,6 +228,7 @@ class ChangesTest {
 
   @Test
   void replayingTheLogGivesTheSameData() throws Exception {
+    ReferenceServer.assumeRedis72();
     run(client, ALL_TYPES);
     checkCopy(reader.drain("COUNT 7"));
   }
@@ -246,6 +247,7 @@ class ChangesTest {
 
   @Test
   void aSnapshotComesInPiecesAndContinuesWithTheLog() throws Exception {
+    ReferenceServer.assumeRedis72();
     run(client, ALL_TYPES + "; SETRANGE big 3000000 x; XGROUP CREATE long g 0 MKSTREAM");
     String fill =
         "for i = 1, 400 do local v = string.rep('v', 4000) .. i redis.call('rpush', 'bigl', v)"

@@ -76,7 +76,8 @@ class AclDiffTest extends ServerClients {
 
   @Test
   void bothJudgeAlike(@TempDir Path directory) throws Exception {
-    try (ReferenceServer redis = ReferenceServer.redis72(directory);
+    ReferenceServer.assumeRedis72();
+    try (ReferenceServer redis = ReferenceServer.redis(directory);
         RespSocket theirs = new RespSocket(redis.port);
         RespSocket ours = local.connect()) {
       compare(theirs, ours);

@@ -21,9 +21,9 @@ public final class ReferenceServer implements AutoCloseable {
         Objects.requireNonNullElse(System.getenv("ENGRAM_ORACLE"), "redis-server"), directory);
   }
 
-  /** For replies that Redis 7.2 changed. The machine's Redis may be older. */
-  public static ReferenceServer redis72(Path directory) throws Exception {
-    return namedBy("ENGRAM_ORACLE", "redis-server 7.2", directory);
+  /** For replies and payloads that Redis 7.2 changed. The machine's Redis may be older. */
+  public static void assumeRedis72() {
+    assumeNamed("ENGRAM_ORACLE", "redis-server 7.2");
   }
 
   static ReferenceServer valkey(Path directory) throws Exception {
@@ -36,9 +36,14 @@ public final class ReferenceServer implements AutoCloseable {
 
   private static ReferenceServer namedBy(String variable, String server, Path directory)
       throws Exception {
-    String program = System.getenv(variable);
-    assumeTrue(program != null, variable + " must name a " + server + "; ./engram test sets it");
-    return new ReferenceServer(program, directory);
+    assumeNamed(variable, server);
+    return new ReferenceServer(System.getenv(variable), directory);
+  }
+
+  private static void assumeNamed(String variable, String server) {
+    assumeTrue(
+        System.getenv(variable) != null,
+        variable + " must name a " + server + "; ./engram test sets it");
   }
 
   private ReferenceServer(String program, Path directory) throws Exception {
