@@ -39,6 +39,7 @@ class FlashFaultsScenario {
       int first = cluster.awaitWritable();
       try (RespClient client = cluster.connect(first)) {
         DATA.write(client, 0, KEYS);
+        stopCopyingSnapshots(client);
       }
       cluster.process(first).kill();
       missACompaction(cluster, first);
@@ -65,6 +66,15 @@ class FlashFaultsScenario {
       }
       assertTrue(processes.stream().allMatch(NodeProcess::isAlive), "no process has exited");
     }
+  }
+
+  /** If a node dies while it copies a snapshot, the sender retains its log for ten minutes. */
+  private static void stopCopyingSnapshots(RespClient client) throws IOException {
+    client.call("CONFIG", "SET", "snapshot-log-size", "0").orFail();
+    Await.until(
+        "the running copy ends",
+        Cluster.HEAL_LIMIT,
+        () -> FlashData.number(client, "snapshot_fetch_in_progress") == 0);
   }
 
   /** The stopped node must catch up from a snapshot, which the snapshotter has made. */
