@@ -135,9 +135,11 @@ public final class ReplayExecutor extends HandlerContext {
     appliedRecords = records;
   }
 
-  /** A node is promoted: an open run of an older epoch will never end. */
-  void dropOpenRun() {
-    openRun = null;
+  /** The log has committed an entry of this term, so an open run of another one never ends. */
+  public void dropOpenRun(long term) {
+    if (openRunEpoch != term) {
+      openRun = null;
+    }
   }
 
   /**
@@ -158,9 +160,7 @@ public final class ReplayExecutor extends HandlerContext {
 
   private void applyRecord(long epoch, byte[] record) {
     Invariant.check(EffectCodec.isReadable(record), "a record of unknown format");
-    if (openRun != null && openRunEpoch != epoch) {
-      openRun = null;
-    }
+    dropOpenRun(epoch);
     int checksum = EffectCodec.runningChecksum(record);
     int parts = EffectCodec.parts(record);
     verify(epoch, record, checksum);

@@ -738,7 +738,7 @@ public final class Shard {
    * @param genesis the shard's first record if the log has none yet, otherwise null
    */
   public void lead(long epoch, byte @Nullable [] genesis) {
-    replay.dropOpenRun();
+    replay.dropOpenRun(epoch);
     if (replicated.writeRecorder == null) {
       clock.restart();
     } else {

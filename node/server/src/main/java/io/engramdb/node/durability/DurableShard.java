@@ -594,6 +594,7 @@ public final class DurableShard {
   }
 
   private void rebuilt() {
+    shard.replay().dropOpenRun(heardTerm);
     if (shard.state() == ShardState.ROLLING_BACK) {
       shard.rollback().finish(handOver.isRunning());
       return;
@@ -718,6 +719,7 @@ public final class DurableShard {
           "index %d is heard behind %d: the log does not continue what memory holds",
           index,
           heardIndex);
+      shard.replay().dropOpenRun(term);
       heardIndex = index;
       appliedIndex = Math.max(appliedIndex, index);
       appliedListeners.forEach(Runnable::run);

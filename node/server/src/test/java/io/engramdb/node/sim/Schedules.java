@@ -519,14 +519,7 @@ final class Schedules {
   /** S7: a run whose last part is lost is dropped by all, and the shard goes on. */
   void aRunThatIsCutShortIsDropped() {
     begin();
-    // More parts than may be in flight: the last ones are not sent before the first commit.
-    TestClient large = send(primary, "SET", "large", "y".repeat(17_500_000));
-    check(world.runUntil(() -> primary.shard().pipeline().inFlightCount() > 0, 1_000), "in flight");
-    world.log().cut("n2", "n1");
-    world.log().cut("n3", "n1");
-    world.runFor(50);
-    world.log().isolate("n1");
-    promote(second);
+    TestClient large = failOverInsideARun();
     check(!second.shard().replay().hasOpenRun(), "a new primary keeps an open run");
     check(call(second, "GET", "large").equals(SimReply.NIL), "part of a run is shown");
     check(call(second, "SET", "z", "b").equals("+OK"), "the new primary takes writes");
@@ -535,6 +528,40 @@ final class Schedules {
     check(large.isDisconnected() && large.replies().isEmpty(), "half a run is acknowledged");
     world.judgeEnd();
     check(true, "");
+  }
+
+  /** R7: the new term ends the run, also if no write follows. */
+  void everyNodeTakesSnapshotsAfterARunIsCutShort() {
+    withCuts(
+        () -> {
+          failOverInsideARun();
+          world.log().heal();
+          follow(primary);
+          world.runFor(1_000);
+          for (SimNode node : world.nodes()) {
+            long index = node.durable().appliedIndex();
+            String refusal = node.durable().startSnapshot();
+            check(refusal == null, node.name() + ": " + refusal);
+            world.runFor(1_000);
+            long saved = node.durable().snapshotStatus().savedIndex();
+            check(saved >= index, node.name() + " has no snapshot at " + index);
+          }
+          world.judgeEnd();
+          check(true, "");
+        });
+  }
+
+  /** Returns the client whose write the old primary has logged in part. */
+  private TestClient failOverInsideARun() {
+    // More parts than may be in flight: the last ones are not sent before the first commit.
+    TestClient large = send(primary, "SET", "large", "y".repeat(17_500_000));
+    check(world.runUntil(() -> primary.shard().pipeline().inFlightCount() > 0, 1_000), "in flight");
+    world.log().cut("n2", "n1");
+    world.log().cut("n3", "n1");
+    world.runFor(50);
+    world.log().isolate("n1");
+    promote(second);
+    return large;
   }
 
   /** S4: near expiry, whatever shares a record: a replica ends with the primary's memory. */

@@ -147,13 +147,21 @@ final class SimSnapshots {
                     replay.apply(term, payload);
                   }
                 });
+        replay.dropOpenRun(each.term());
         String expected = digest(keyspaces);
         if (!expected.equals(each.digest())
             || replay.hasOpenRun()
             || replay.runningChecksum() != each.runningChecksum()
             || replay.lastStampMs() != each.timeMs()) {
           world.violation(
-              node.name() + ": snapshot " + each + " is not the log's state " + expected);
+              "%s: snapshot %s is not the log's state: digest %s, checksum %d, time %d, open run %b"
+                  .formatted(
+                      node.name(),
+                      each,
+                      expected,
+                      replay.runningChecksum(),
+                      replay.lastStampMs(),
+                      replay.hasOpenRun()));
         }
       }
     } catch (IOException e) {

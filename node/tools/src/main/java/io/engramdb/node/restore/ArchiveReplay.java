@@ -180,6 +180,11 @@ public final class ArchiveReplay {
     return replay.hasOpenRun();
   }
 
+  /** The log continues in this term, which ends an open run of an earlier one. */
+  void enterTerm(long term) {
+    replay.dropOpenRun(term);
+  }
+
   public long keys() {
     return keyspaces.keyCount();
   }

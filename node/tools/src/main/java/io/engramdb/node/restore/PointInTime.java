@@ -146,6 +146,7 @@ public final class PointInTime {
       throws IOException {
     replay.run(store, plan);
     SnapshotManifest expected = to.manifest();
+    replay.enterTerm(expected.term());
     List<String> differences = new ArrayList<>();
     compare(differences, "records", replay.allRecords(), expected.records());
     compare(differences, "running checksum", replay.runningChecksum(), expected.runningChecksum());

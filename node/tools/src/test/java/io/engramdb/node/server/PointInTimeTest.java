@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.restore.PointInTime;
+import io.engramdb.node.shard.EffectCodec;
 import io.engramdb.snapshot.archive.ArchiveException;
+import io.engramdb.snapshot.archive.ArchivedRecord;
 import io.engramdb.snapshot.archive.LogArchive;
+import io.engramdb.snapshot.archive.SegmentHead;
 import io.engramdb.snapshot.objects.StoreUrl;
 import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbLimits;
@@ -17,6 +20,7 @@ import io.engramdb.snapshot.rdb.ReadWatcher;
 import io.engramdb.snapshot.restore.RestorePlan;
 import io.engramdb.snapshot.restore.RestorePlanner;
 import io.engramdb.snapshot.restore.RestoreTarget;
+import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.snapshot.store.SnapshotSeries;
 import io.engramdb.snapshot.store.SnapshotStore;
 import io.engramdb.snapshot.store.StoredSnapshot;
@@ -24,6 +28,7 @@ import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -224,6 +229,51 @@ class PointInTimeTest {
     String message =
         assertThrows(IOException.class, () -> PointInTime.rehearse(store, early, to)).getMessage();
     assertTrue(message.contains("digest") && message.contains("running checksum"), message);
+  }
+
+  @Test
+  void aSnapshotMayFollowATransactionThatAFailoverHasCutShort() throws IOException {
+    StoredSnapshot base = store.list().getFirst();
+    long end =
+        planner().before(PointInTime.search("flushall"), "FLUSHALL", Long.MAX_VALUE).lastIndex();
+    List<SegmentHead> segments = planner().plan(new RestoreTarget.Index(end)).segments();
+    List<ArchivedRecord> records = new ArrayList<>();
+    for (SegmentHead each : segments) {
+      store.archive().read(each.name()).read(records::add);
+    }
+    records.removeIf(each -> each.index() <= base.manifest().index());
+    ArchivedRecord firstPart = records.getFirst();
+    RestorePlan plan = new RestorePlan(base.history(), "", base, segments, firstPart.index(), 0);
+
+    StoredSnapshot ofSuccessor = snapshotAfter(base.manifest(), firstPart, firstPart.term() + 1);
+    assertEquals(52, PointInTime.rehearse(store, plan, ofSuccessor).keys());
+    StoredSnapshot inside = snapshotAfter(base.manifest(), firstPart, firstPart.term());
+    String message =
+        assertThrows(IOException.class, () -> PointInTime.rehearse(store, plan, inside))
+            .getMessage();
+    assertTrue(message.endsWith(": the snapshot lies inside a command"), message);
+  }
+
+  /** Has the data of the base, and the position after one more record that changes none. */
+  private static StoredSnapshot snapshotAfter(
+      SnapshotManifest base, ArchivedRecord record, long term) {
+    return new StoredSnapshot(
+        "later",
+        new SnapshotManifest(
+            base.shard(),
+            base.incarnation(),
+            term,
+            record.index() + 1,
+            base.logTime(),
+            base.records() + 1,
+            EffectCodec.runningChecksum(record.payload()),
+            base.leaseMs(),
+            base.keys(),
+            base.digest(),
+            base.sizeBytes(),
+            base.crc32c(),
+            base.rdbVersion(),
+            base.createdMs()));
   }
 
   @Test
