@@ -161,7 +161,7 @@ class ChangesRetentionTest {
       reader.cursor = old.cursor;
       assertEquals(50, reader.peek("").size());
       fill(primary);
-      compactBeyond(primary, 60);
+      writeUntilCompactedBeyond(primary, 60);
       assertEquals(WRITES, big(old.drain("")).size());
 
       reader.cursor = ahead;
@@ -321,6 +321,18 @@ class ChangesRetentionTest {
     for (int i = 0; i < 2; i++) {
       cluster.direct(node).ask("APPEND k x");
       snapshot(node);
+    }
+  }
+
+  /** A primary with replicas asks for their snapshots only as its log grows. */
+  private void writeUntilCompactedBeyond(int primary, long index) throws Exception {
+    try (RespClient client = ChangeReader.connect(port(primary))) {
+      Eventually.holds(
+          "the log is compacted",
+          () -> {
+            client.call("HSET", "padding", "f".repeat(100_000), "1");
+            return info(primary, "raft", "raft_first_index") > index;
+          });
     }
   }
 
