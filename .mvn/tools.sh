@@ -71,16 +71,20 @@ conda_use() {
   conda_install "$@" && PATH=$PATH:$tools/$1/bin
 }
 
-apt_install() {
-  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
+apt_install() (
+  apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
   has apt-get || return
   if [ "$(id -u)" -ne 0 ]; then
     has sudo || return
     if [ -t 0 ]; then apt=(sudo "${apt[@]}"); else apt=(sudo -n "${apt[@]}"); fi
   fi
+  # Checks may run side by side, and a second apt-get would fail.
+  if has flock && mkdir -p "$tools" 2>/dev/null && [ -w "$tools" ]; then
+    exec 8>"$tools/apt.lock" && flock 8
+  fi
   echo "engram: installing $* with apt-get ..." >&2
   "${apt[@]}" update >&2 && "${apt[@]}" install -y --no-install-recommends "$@" >&2
-}
+)
 
 provide_java() {
   has_java || conda_install jdk-25 openjdk=25 ||
