@@ -49,6 +49,13 @@ class LogCutScenario {
   /** Of the log on disk, beside what lies between snapshots: segments that are still in use. */
   private static final long SEGMENTS_BYTES = 40L << 20;
 
+  /**
+   * A primary asks the other members for their snapshots three times before it first compacts, and
+   * each time waits half a second for the absent one. A fast disk would take all writes before
+   * that.
+   */
+  private static final Duration PAUSE_PER_MB = Duration.ofMillis(100);
+
   private static final Duration BACK_LIMIT = Duration.ofMinutes(5);
 
   @Test
@@ -64,7 +71,8 @@ class LogCutScenario {
       int writtenMb = write(cluster, primary, WRITTEN_MB);
       while (number(cluster, primary, "raft_first_index") <= last + 1
           && writtenMb < 4 * WRITTEN_MB) {
-        writtenMb += write(cluster, primary, 8);
+        writtenMb += write(cluster, primary, 1);
+        Await.passes(PAUSE_PER_MB);
       }
       long first = number(cluster, primary, "raft_first_index");
       assertTrue(first > last + 1, "the log begins at " + first + ", the replica needs " + last);
