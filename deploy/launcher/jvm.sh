@@ -85,7 +85,7 @@ cache_matches_jars() {
 # The AOT cache holds linked classes and method profiles from a training run (`engram rehearse`).
 # It halves the work of a start.
 add_cache_flags() {
-  if cache_matches_jars && jvm_checks_cached_jars; then
+  if "$has_room_for_cache" && cache_matches_jars && jvm_checks_cached_jars; then
     flags+=("-XX:AOTCache=${node_jar%/*}/engram.aot" -Xlog:cds=off -Xlog:aot=off)
   else
     # Compile later than usual, or compilation dominates the start.
@@ -124,7 +124,8 @@ young_mb() {
   fi
 }
 
-# add_heap_flags COMMAND ARGUMENT... A server's heap has a fixed size.
+# add_heap_flags COMMAND ARGUMENT... A server's heap has a fixed size. Clears $has_room_for_cache
+# if the memory that is planned for that heap cannot hold the AOT cache.
 add_heap_flags() {
   local heap=${ENGRAM_HEAP:-} limit heap_mb machine_kb=0 young
   if limit=$(memory_limit_mb /); then
@@ -166,6 +167,8 @@ add_heap_flags() {
   fi
   if [ -n "$heap" ] && [ "$(size_mb "$heap")" -lt 256 ] && is_linux; then
     save_native_memory
+    # The whole cache is resident, also the classes that this node never uses.
+    [ "$(directive_mb "$(directive flash-size "${@:2}")")" -eq 0 ] || has_room_for_cache=false
   fi
 }
 
@@ -202,9 +205,10 @@ select_flags() {
   case ${1:-} in
     node | log-voter | snapshotter | host)
       umask 077 # Data files are private to their owner.
+      local has_room_for_cache=true
       add_server_flags
-      add_cache_flags
       add_heap_flags "$@"
+      add_cache_flags
       ;;
     endpoint)
       # It runs beside every copy of an application, so its resident size counts most. It holds only

@@ -117,6 +117,28 @@ class LauncherScriptsIT {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "128m, '',                      true",
+    "128m, --flash-size 0,          true",
+    "128m, --flash-size 1gb,        false",
+    "255m, $0/flash.conf,           false",
+    "256m, $0/flash.conf,           true",
+    "'',   --flash-size 1gb,        true"
+  })
+  void aSmallHeapWithAFlashTierHasNoRoomForTheCache(String heap, String arguments, boolean cached)
+      throws IOException {
+    write("flash.conf", "flash-size 1gb");
+    String script =
+        """
+        ENGRAM_HEAP=%s home=. node_jar=$0/node.jar; . deploy/launcher/jvm.sh
+        is_linux() { true; }; cache_matches_jars() { true; }; jvm_checks_cached_jars() { true; }
+        select_flags node %s; echo "${flags[*]}"
+        """
+            .formatted(heap, arguments);
+    assertEquals(cached, bash(script).orFail().out().contains("-XX:AOTCache="));
+  }
+
+  @ParameterizedTest
   @CsvSource({"'', 256", "200, 64", "256, 64", "512, 192", "8192, 256"})
   void theHeapOfAnEndpointFitsItsMemoryLimit(String limitMb, String heapMb) {
     String script = ". deploy/launcher/heap.sh; endpoint_heap_mb '" + limitMb + "'";
