@@ -74,7 +74,7 @@ final class FuseServer {
 
   static void mount(Disk disk, Path mountPoint) {
     FuseServer server = new FuseServer(disk, Device.fuse(mountPoint));
-    Thread.ofPlatform().daemon().name("disk").start(server::serve);
+    Thread.ofPlatform().daemon().name("disk").start(CpuShare.asDevice(server::serve));
   }
 
   private void serve() {

@@ -58,7 +58,10 @@ final class Network {
     ip(inside + "link set " + name + " txqueuelen 5000 mtu " + MTU + " up");
     ip(inside + "link set lo up");
     interfaces.put(number, device);
-    Thread.ofPlatform().daemon().name("route-" + number).start(() -> route(number, device));
+    Thread.ofPlatform()
+        .daemon()
+        .name("route-" + number)
+        .start(CpuShare.asDevice(() -> route(number, device)));
   }
 
   void drop(Host from, Host to) {
