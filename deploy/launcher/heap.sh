@@ -125,6 +125,11 @@ region_mb() {
   echo "$region"
 }
 
+# has_flash_tier ARGUMENT...: succeeds if the node with this command line has a flash tier.
+has_flash_tier() {
+  [ "$(directive_mb "$(directive flash-size "$@")")" -gt 0 ]
+}
+
 # chosen_pool ARGUMENT...: prints the POOL of the node with this command line. A node keeps the rule
 # that it began with, so a new one marks its directory.
 chosen_pool() {
@@ -132,7 +137,7 @@ chosen_pool() {
   pool=$(directive_mb "$(directive native-pool-size "$@")")
   directory=$(directive dir "$@")
   marker=${directory:=.}/dense-heap
-  if [ "$(directive_mb "$(directive flash-size "$@")")" -gt 0 ]; then
+  if has_flash_tier "$@"; then
     echo roomy
   elif [ "$pool" -gt 0 ]; then
     echo "$pool"

@@ -167,8 +167,10 @@ add_heap_flags() {
   fi
   if [ -n "$heap" ] && [ "$(size_mb "$heap")" -lt 256 ] && is_linux; then
     save_native_memory
-    # The whole cache is resident, also the classes that this node never uses.
-    [ "$(directive_mb "$(directive flash-size "${@:2}")")" -eq 0 ] || has_room_for_cache=false
+    if has_flash_tier "${@:2}"; then
+      # The whole cache is resident, also the classes that this node never uses.
+      has_room_for_cache=false
+    fi
   fi
 }
 
