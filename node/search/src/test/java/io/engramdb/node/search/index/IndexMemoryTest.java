@@ -1,11 +1,12 @@
 package io.engramdb.node.search.index;
 
+import static io.engramdb.node.search.HeapMeasurement.usedHeap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.HeapMeasurement;
 import io.engramdb.node.search.model.Content;
-import java.lang.management.ManagementFactory;
 import java.util.Random;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -36,7 +37,15 @@ class IndexMemoryTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"absent TAG", "id TAG", "shop TAG kind TAG", "n NUMERIC p GEO", ALL_FIELDS})
-  void heapBytesEqualsTheHeap(String schema) {
+  void heapBytesEqualsTheHeap(String schema) throws Exception {
+    HeapMeasurement.run(IndexMemoryTest.class, schema);
+  }
+
+  public static void main(String[] arguments) {
+    new IndexMemoryTest().compareWithHeap(arguments[0]);
+  }
+
+  private void compareWithHeap(String schema) {
     fill(create(schema), 100);
     long before = usedHeap();
     TestIndex tested = create(schema);
@@ -100,10 +109,5 @@ class IndexMemoryTest {
 
   private static String key(int number) {
     return "doc:" + (100_000 + number);
-  }
-
-  private static long usedHeap() {
-    System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }

@@ -1,12 +1,13 @@
 package io.engramdb.node.search.text;
 
+import static io.engramdb.node.search.HeapMeasurement.usedHeap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
+import io.engramdb.node.search.HeapMeasurement;
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.schema.SchemaParser;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -20,12 +21,21 @@ class TextIndexHeapTest {
   private final Random random = new Random(1);
 
   @Test
-  void reportsItsHeapWhileItGrowsChangesAndShrinks() {
+  void reportsItsHeapWhileItGrowsChangesAndShrinks() throws Exception {
+    HeapMeasurement.run(TextIndexHeapTest.class);
+  }
+
+  public static void main(String[] arguments) {
+    new TextIndexHeapTest().compareWithHeap();
+  }
+
+  private void compareWithHeap() {
+    // The first assertion opens JUnit's jars, whose directories stay on the heap.
+    assertTrue(newIndex().heapBytes() < 2048);
     // This fills the cache of stems, which belongs to no index.
     fill(newIndex(), DOCUMENTS);
     long baseline = usedHeap();
     TextIndex index = newIndex();
-    assertTrue(index.heapBytes() < 2048);
 
     fill(index, DOCUMENTS);
     long built = index.heapBytes();
@@ -63,10 +73,5 @@ class TextIndexHeapTest {
       text.append("wor").append(Integer.toString(rank, 36)).append(rank % 3 == 0 ? "ing " : " ");
     }
     return List.of(Bytes.utf8(text.toString()));
-  }
-
-  private static long usedHeap() {
-    ManagementFactory.getMemoryMXBean().gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 }
