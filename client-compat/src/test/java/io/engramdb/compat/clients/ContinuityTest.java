@@ -2,15 +2,18 @@ package io.engramdb.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.engramdb.compat.clients.CountingLoop.Work;
 import io.engramdb.it.harness.Await;
 import io.engramdb.it.harness.Cluster;
+import io.engramdb.it.harness.Command;
 import io.engramdb.it.harness.EndpointProcess;
 import io.engramdb.it.harness.NodeProcess;
 import io.engramdb.it.harness.RespClient;
 import io.engramdb.it.harness.Settings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -59,7 +63,7 @@ class ContinuityTest {
       for (int round = 0; round < ROUNDS; round++) {
         failInEveryWay(clients);
       }
-      cluster.cli("scale", "--shards", "3").orFail();
+      scaleOut(clients);
       checkAfter("a scale-out");
       requireFailuresWithoutReceipts();
     }
@@ -88,6 +92,26 @@ class ContinuityTest {
     checkAfter("SIGCONT");
     Await.until(
         "the cluster is healthy", Cluster.HEAL_LIMIT, () -> cluster.status().state().equals("ok"));
+  }
+
+  /**
+   * Beside the loops, the command gets a fraction of a CPU and needs most of its time limit to
+   * start. So they pause until it creates the shard, and run while the shard joins and slots move.
+   */
+  private void scaleOut(LoopClients clients) {
+    Path newMember = cluster.directory().resolve("shard-3-node-a");
+    CompletableFuture<Command.Result> scale =
+        CompletableFuture.supplyAsync(() -> cluster.cli("scale", "--shards", "3"));
+    clients.suspendFor(
+        () ->
+            Await.until(
+                "the third shard is created",
+                Cluster.CLI_LIMIT,
+                () -> Files.exists(newMember) || scale.isDone()));
+    if (scale.isDone()) {
+      fail("the command ended while the loops paused: " + scale.join());
+    }
+    scale.join().orFail();
   }
 
   /** Shows that the loops would notice. */
