@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ImperfectHostScenario {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String PAGE = "x".repeat(256 << 10);
+  private static final String FULL = "ERR max number of clients reached";
 
   @TempDir static Path temp;
   private static Cluster cluster;
@@ -92,14 +93,13 @@ class ImperfectHostScenario {
     try (RespClient writer = cluster.connect(primary, LIMIT)) {
       assertEquals("608", writer.call("CONFIG", "GET", "maxclients").texts().getLast());
       assertEquals("OK", writer.call("CONFIG", "SET", "maxclients", "10000").text());
-      for (int port :
-          List.of(primary, endpointPort + offset, sentinelPort + offset, primary + 10_000)) {
-        for (int i = 0; i < 400; i++) {
-          leaked.add(cluster.connect(port));
-        }
-      }
+      // Each port has its own accept queue. A reply to its last connection shows it is empty.
+      assertEquals("PONG", leak(primary, leaked).call("PING").text());
+      assertEquals(FULL, leak(endpointPort + offset, leaked).receive().text());
+      assertEquals(FULL, leak(sentinelPort + offset, leaked).receive().text());
+      leak(primary + 10_000, leaked);
       try (RespClient surplus = cluster.connect(primary)) {
-        assertEquals("ERR max number of clients reached", surplus.receive().text());
+        assertEquals(FULL, surplus.receive().text());
       }
       for (int i = 0; i < 80; i++) {
         assertEquals("OK", writer.call("SET", "page", PAGE).text());
@@ -108,6 +108,14 @@ class ImperfectHostScenario {
       leaked.forEach(RespClient::close);
     }
     cluster.awaitHealthy();
+  }
+
+  /** Adds 400 connections to the list, and returns the last one. */
+  private static RespClient leak(int port, List<RespClient> leaked) throws IOException {
+    for (int i = 0; i < 400; i++) {
+      leaked.add(cluster.connect(port));
+    }
+    return leaked.getLast();
   }
 
   @Test
