@@ -50,11 +50,10 @@ class LeaseScenario {
   private static void cutOff(PartitionedShard shard, int primary, int restarted)
       throws IOException {
     try (RespClient old = shard.connect(primary)) {
+      // Without the third node, which may still be starting, the restart would end the majority.
+      awaitWriteOnAllNodes(old);
       shard.restart(restarted);
-      Await.until(
-          "the restarted node has the newest write",
-          Cluster.HEAL_LIMIT,
-          () -> old.call("SET", "key", "old").isOk() && old.call("WAIT", "2", "500").number() == 2);
+      awaitWriteOnAllNodes(old);
       assertEquals("old", old.call("GET", "key").text());
 
       shard.isolate(primary);
@@ -63,6 +62,15 @@ class LeaseScenario {
       assertNotEquals("old", readUnlessClosed(old));
       shard.heal();
     }
+  }
+
+  private static void awaitWriteOnAllNodes(RespClient primary) {
+    Await.until(
+        "both replicas have the newest write",
+        Cluster.HEAL_LIMIT,
+        () ->
+            primary.call("SET", "key", "old").isOk()
+                && primary.call("WAIT", "2", "500").number() == 2);
   }
 
   private static String readUnlessClosed(RespClient client) {
