@@ -1,16 +1,13 @@
 package io.engramdb.node.scripts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.engramdb.node.base.ChildJvm;
 import io.engramdb.node.base.FeatureVersion;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.engine.Keyspaces;
 import io.engramdb.node.engine.MemoryAccountTest;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
@@ -53,15 +50,7 @@ class WideReferencesTest {
   @ParameterizedTest
   @ValueSource(strings = {"-XX:+UseCompressedOops", "-XX:-UseCompressedOops"})
   void theAccountAgreesWithTheHistogram(String flag) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(List.of(flag, "-Xmx1g", "-cp", System.getProperty("java.class.path")));
-    command.add(WideReferencesTest.class.getName());
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    System.out.print(output);
-    assertEquals(0, process.waitFor(), output);
+    System.out.print(new ChildJvm(WideReferencesTest.class, flag, "-Xmx1g").run());
   }
 
   public static void main(String[] arguments) {

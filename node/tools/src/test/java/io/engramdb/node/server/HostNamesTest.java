@@ -4,6 +4,7 @@ import static io.engramdb.txlog.ratis.RatisLogCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.ChildJvm;
 import io.engramdb.node.cli.EngramMain;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.FreePorts;
@@ -12,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,28 +130,16 @@ class HostNamesTest {
         Files.writeString(
             root.resolve(node + ".security"),
             "networkaddress.cache.ttl=-1\nnetworkaddress.cache.negative.ttl=-1\n");
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseCompactObjectHeaders",
-                "-Xmx256m",
-                "--enable-native-access=ALL-UNNAMED",
-                "--add-exports=java.management/sun.management=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-Djdk.net.hosts.file=" + root.resolve("hosts"),
-                "-Djava.security.properties=" + cacheForever,
-                "-cp",
-                System.getProperty(
-                    "surefire.test.class.path", System.getProperty("java.class.path")),
-                EngramMain.class.getName(),
-                "node"));
-    command.addAll(members.of(node, SHARD, directives));
     ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
+        new ChildJvm(
+                EngramMain.class,
+                "-XX:TieredStopAtLevel=1",
+                "-Xmx256m",
+                "-Djdk.net.hosts.file=" + root.resolve("hosts"),
+                "-Djava.security.properties=" + cacheForever)
+            .builder("node")
             .redirectOutput(root.resolve(node + ".out").toFile());
+    builder.command().addAll(members.of(node, SHARD, directives));
     builder.environment().keySet().removeIf(name -> name.startsWith("ENGRAM_"));
     processes.put(node, builder.start());
   }

@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.engramdb.node.base.ChildJvm;
+import io.engramdb.node.cli.EngramMain;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -69,20 +70,12 @@ class LogRepairCommandTest {
   }
 
   private String run(int exitCode, String input, String... arguments) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dengram.tool=true",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.engramdb.node.cli.EngramMain",
-                "log"));
-    command.addAll(List.of(arguments));
-    command.add(directory.toString());
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    ProcessBuilder builder =
+        new ChildJvm(EngramMain.class, "-XX:TieredStopAtLevel=1", "-Dengram.tool=true")
+            .builder("log");
+    builder.command().addAll(List.of(arguments));
+    builder.command().add(directory.toString());
+    Process process = builder.start();
     try (OutputStream in = process.getOutputStream()) {
       in.write(input.getBytes(StandardCharsets.UTF_8));
     }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.ChildJvm;
 import io.engramdb.node.base.Endpoint;
+import io.engramdb.node.cli.EngramMain;
 import io.engramdb.node.net.RespSocket;
 import io.engramdb.node.region.group.Region;
 import io.engramdb.node.region.group.RegionAccess;
@@ -13,10 +15,8 @@ import io.engramdb.node.region.group.RegionGroup;
 import io.engramdb.node.region.group.RegionState;
 import io.engramdb.node.replication.RespClient;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -120,21 +120,23 @@ class LongOutageTest {
           new MemberArguments(root.resolve("region-" + id), List.of("127.0.0.1"));
       port = arguments.clientPorts[0];
       relay = new CutRelay(port, Long.MAX_VALUE);
-      List<String> command = new ArrayList<>();
-      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-      command.addAll(List.of("-Xmx256m", "-XX:+UseG1GC", "-XX:G1HeapRegionSize=2m"));
-      command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4"));
-      command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-      command.addAll(List.of("io.engramdb.node.cli.EngramMain", "node"));
-      command.addAll(
+      builder =
+          new ChildJvm(
+                  EngramMain.class,
+                  "-Xmx256m",
+                  "-XX:+UseG1GC",
+                  "-XX:G1HeapRegionSize=2m",
+                  "-XX:+ExitOnOutOfMemoryError",
+                  "-XX:TieredStopAtLevel=4")
+              .builder("node");
+      List<String> directives =
           arguments.of(
               0,
               List.of(0),
               "cluster-id " + Integer.toString(id).repeat(40),
               "maxmemory 128mb",
-              "maxmemory-policy noeviction"));
-      builder = new ProcessBuilder(command).redirectErrorStream(true);
+              "maxmemory-policy noeviction");
+      builder.command().addAll(directives);
       process = builder.start();
       relayOutput();
     }

@@ -1,7 +1,8 @@
 package io.engramdb.node.server;
 
+import io.engramdb.node.base.ChildJvm;
+import io.engramdb.node.cli.EngramMain;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,24 +25,11 @@ public final class MemberGroup implements AutoCloseable {
   }
 
   public void startVoter(Path file, String heap, String... flags) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(
-        List.of(
-            "-Xmx" + heap,
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "io.engramdb.node.cli.EngramMain",
-            "log-voter",
-            file.toString()));
-    command.addAll(List.of(flags));
-    Process voter =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(file.resolveSibling("engram.log").toFile())
-            .start();
+    ProcessBuilder builder =
+        new ChildJvm(EngramMain.class, "-Xmx" + heap, "-XX:TieredStopAtLevel=1")
+            .builder("log-voter", file.toString());
+    builder.command().addAll(List.of(flags));
+    Process voter = builder.redirectOutput(file.resolveSibling("engram.log").toFile()).start();
     stops.put(file, () -> voter.destroyForcibly().onExit().join());
   }
 

@@ -1,0 +1,40 @@
+package io.engramdb.node.base;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs a main class in another JVM, with this JVM's options and class path. */
+@NullMarked
+public final class ChildJvm {
+  private final List<String> command = new ArrayList<>();
+
+  /** The given options override the inherited ones. */
+  public ChildJvm(Class<?> main, String... options) {
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.addAll(List.of(options));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+  }
+
+  /** Returns a builder that merges the error stream into the output. */
+  public ProcessBuilder builder(String... arguments) {
+    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+    builder.command().addAll(List.of(arguments));
+    return builder.redirectErrorStream(true);
+  }
+
+  /** Returns the output, and fails unless the exit code is 0. */
+  public String run(String... arguments) throws IOException, InterruptedException {
+    Process process = builder(arguments).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, process.waitFor(), output);
+    return output;
+  }
+}
