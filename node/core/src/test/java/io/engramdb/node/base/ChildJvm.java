@@ -23,16 +23,24 @@ public final class ChildJvm {
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
   }
 
+  /** Appends arguments for the main class. */
+  public ChildJvm arguments(String... arguments) {
+    return arguments(List.of(arguments));
+  }
+
+  public ChildJvm arguments(List<String> arguments) {
+    command.addAll(arguments);
+    return this;
+  }
+
   /** Returns a builder that merges the error stream into the output. */
-  public ProcessBuilder builder(String... arguments) {
-    ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
-    builder.command().addAll(List.of(arguments));
-    return builder.redirectErrorStream(true);
+  public ProcessBuilder builder() {
+    return new ProcessBuilder(List.copyOf(command)).redirectErrorStream(true);
   }
 
   /** Returns the output, and fails unless the exit code is 0. */
-  public String run(String... arguments) throws IOException, InterruptedException {
-    Process process = builder(arguments).start();
+  public String run() throws IOException, InterruptedException {
+    Process process = builder().start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertEquals(0, process.waitFor(), output);
     return output;

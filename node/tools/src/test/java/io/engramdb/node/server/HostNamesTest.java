@@ -137,9 +137,10 @@ class HostNamesTest {
                 "-Xmx256m",
                 "-Djdk.net.hosts.file=" + root.resolve("hosts"),
                 "-Djava.security.properties=" + cacheForever)
-            .builder("node")
+            .arguments("node")
+            .arguments(members.of(node, SHARD, directives))
+            .builder()
             .redirectOutput(root.resolve(node + ".out").toFile());
-    builder.command().addAll(members.of(node, SHARD, directives));
     builder.environment().keySet().removeIf(name -> name.startsWith("ENGRAM_"));
     processes.put(node, builder.start());
   }

@@ -70,12 +70,13 @@ class LogRepairCommandTest {
   }
 
   private String run(int exitCode, String input, String... arguments) throws Exception {
-    ProcessBuilder builder =
+    Process process =
         new ChildJvm(EngramMain.class, "-XX:TieredStopAtLevel=1", "-Dengram.tool=true")
-            .builder("log");
-    builder.command().addAll(List.of(arguments));
-    builder.command().add(directory.toString());
-    Process process = builder.start();
+            .arguments("log")
+            .arguments(arguments)
+            .arguments(directory.toString())
+            .builder()
+            .start();
     try (OutputStream in = process.getOutputStream()) {
       in.write(input.getBytes(StandardCharsets.UTF_8));
     }

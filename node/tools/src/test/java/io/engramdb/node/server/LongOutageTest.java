@@ -120,6 +120,13 @@ class LongOutageTest {
           new MemberArguments(root.resolve("region-" + id), List.of("127.0.0.1"));
       port = arguments.clientPorts[0];
       relay = new CutRelay(port, Long.MAX_VALUE);
+      List<String> directives =
+          arguments.of(
+              0,
+              List.of(0),
+              "cluster-id " + Integer.toString(id).repeat(40),
+              "maxmemory 128mb",
+              "maxmemory-policy noeviction");
       builder =
           new ChildJvm(
                   EngramMain.class,
@@ -128,15 +135,9 @@ class LongOutageTest {
                   "-XX:G1HeapRegionSize=2m",
                   "-XX:+ExitOnOutOfMemoryError",
                   "-XX:TieredStopAtLevel=4")
-              .builder("node");
-      List<String> directives =
-          arguments.of(
-              0,
-              List.of(0),
-              "cluster-id " + Integer.toString(id).repeat(40),
-              "maxmemory 128mb",
-              "maxmemory-policy noeviction");
-      builder.command().addAll(directives);
+              .arguments("node")
+              .arguments(directives)
+              .builder();
       process = builder.start();
       relayOutput();
     }

@@ -25,11 +25,13 @@ public final class MemberGroup implements AutoCloseable {
   }
 
   public void startVoter(Path file, String heap, String... flags) throws IOException {
-    ProcessBuilder builder =
+    Process voter =
         new ChildJvm(EngramMain.class, "-Xmx" + heap, "-XX:TieredStopAtLevel=1")
-            .builder("log-voter", file.toString());
-    builder.command().addAll(List.of(flags));
-    Process voter = builder.redirectOutput(file.resolveSibling("engram.log").toFile()).start();
+            .arguments("log-voter", file.toString())
+            .arguments(flags)
+            .builder()
+            .redirectOutput(file.resolveSibling("engram.log").toFile())
+            .start();
     stops.put(file, () -> voter.destroyForcibly().onExit().join());
   }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
-import io.engramdb.node.search.HeapMeasurement;
+import io.engramdb.node.base.ChildJvm;
 import io.engramdb.node.search.model.Content;
 import java.util.Random;
 import java.util.UUID;
@@ -38,7 +38,7 @@ class IndexMemoryTest {
   @ValueSource(
       strings = {"absent TAG", "id TAG", "shop TAG kind TAG", "n NUMERIC p GEO", ALL_FIELDS})
   void heapBytesEqualsTheHeap(String schema) throws Exception {
-    HeapMeasurement.run(IndexMemoryTest.class, schema);
+    new ChildJvm(IndexMemoryTest.class).arguments(schema).run();
   }
 
   public static void main(String[] arguments) {

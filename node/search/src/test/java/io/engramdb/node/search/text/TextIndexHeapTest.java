@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.Bytes;
-import io.engramdb.node.search.HeapMeasurement;
+import io.engramdb.node.base.ChildJvm;
 import io.engramdb.node.search.model.Language;
 import io.engramdb.node.search.schema.SchemaParser;
 import java.util.List;
@@ -22,7 +22,7 @@ class TextIndexHeapTest {
 
   @Test
   void reportsItsHeapWhileItGrowsChangesAndShrinks() throws Exception {
-    HeapMeasurement.run(TextIndexHeapTest.class);
+    new ChildJvm(TextIndexHeapTest.class).run();
   }
 
   public static void main(String[] arguments) {
