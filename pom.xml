@@ -47,84 +47,82 @@
     <compiler.warnings>all,-processing,-serial,-options,-classfile,-requires-automatic</compiler.warnings>
 
     <!-- Every version stands here and nowhere else. -->
-    <!-- 4.2.19 and 4.2.20 lack their native jars in the registry; 4.2.18 is the newest complete one. -->
-    <netty.version>4.2.18.Final</netty.version>
-    <!-- 3.3.0: first release whose followers do not advance matchIndex from heartbeats (RATIS-2605). -->
-    <ratis.version>3.3.0</ratis.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <!-- Before 3.3.0, followers advance matchIndex from heartbeats (RATIS-2605). -->
+    <ratis.version>3.3.1</ratis.version>
     <!-- The admin API. grpc-netty runs on the Netty version above. -->
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- Reads the annotation-driven command line; no reflection surprises, no dependencies. -->
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Logging backend: asynchronous appender with a bounded queue, JSON when wanted. -->
-    <logback.version>1.6.6</logback.version>
-    <!-- JSON for status output and for the command documentation files. -->
-    <jackson.version>2.22.2</jackson.version>
-    <!-- 1.87 lacks its bcprov jar in the registry. Makes the CA and the certificates that the local TLS cluster uses; the JDK has no public API for it. -->
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <logback.version>1.6.10</logback.version>
+    <!-- JSON for status output and for the command documentation files. The operator SDK needs Jackson 2, and shares the server's class path. -->
+    <jackson.version>2.23.1</jackson.version>
+    <!-- Makes the CA and the certificates that the local TLS cluster uses; the JDK has no public API for it. -->
+    <bouncycastle.version>1.87</bouncycastle.version>
     <!-- Prometheus' text format. Our counters exist already, so neither a registry nor Micrometer, which is eight times the size with what it needs; the JDK's own HTTP server carries it. -->
-    <prometheus.version>1.7.0</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <!-- Nullness annotations only; no code at run time. -->
     <jspecify.version>1.0.1</jspecify.version>
     <!-- LuaJIT 2.1 for scripts, MIT. Only luajava's native binaries are used; see docs/internals/scripting.md. -->
     <luajava.version>4.0.2</luajava.version>
     <junit.version>6.1.3</junit.version>
     <jedis.version>8.0.2</jedis.version>
-    <redisson.version>4.7.0</redisson.version>
-    <spring-data-redis.version>4.1.1</spring-data-redis.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
+    <redisson.version>4.9.0</redisson.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- Microbenchmarks, profile "bench" of node/core only. -->
     <jmh.version>1.37</jmh.version>
-    <!-- S3. Every 2.57.x needs an eventstream that the registry lacks; 2.56.0 is the newest complete one. -->
-    <awssdk.version>2.56.0</awssdk.version>
-    <!-- The newest published builds of these two services; both run on the core above. -->
-    <awssdk.sns.version>2.55.6</awssdk.sns.version>
+    <!-- S3 and SNS. -->
+    <awssdk.version>2.61.10</awssdk.version>
+    <!-- The newest published build of this service, for tests; it runs on the core above. -->
     <awssdk.memorydb.version>2.40.2</awssdk.memorydb.version>
     <!-- The control plane's HTTP server and embedded store. -->
     <javalin.version>7.3.0</javalin.version>
-    <sqlite.version>3.53.4.0</sqlite.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <!-- The flash tier. -->
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Search: stemmers, Chinese words, phonetics, shapes and sets of documents. -->
-    <lucene.version>10.6.0</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
     <icu.version>79.1</icu.version>
-    <commons-codec.version>1.22.1</commons-codec.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <jts.version>1.20.0</jts.version>
-    <roaring.version>1.6.30</roaring.version>
+    <roaring.version>2.0.0</roaring.version>
     <!-- Verifies the tokens of OpenID Connect. -->
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
-    <!-- The Kubernetes operator and its client. -->
-    <operator-sdk.version>5.3.2</operator-sdk.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+    <!-- The Kubernetes operator and its client. The SDK needs fabric8 7, because 8 uses Jackson 3; 7.9.1 lacks its generator jars in the registry. -->
+    <operator-sdk.version>5.5.0</operator-sdk.version>
     <fabric8.version>7.9.0</fabric8.version>
     <!-- The API of the Kafka Connect source, and the servers of its tests. -->
     <kafka.version>4.4.0</kafka.version>
     <!-- Writes the image and the archives without Docker or dpkg. -->
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- An S3 server that checks signatures, for tests. -->
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <!-- What s3proxy's own JSON library needs and Maven would not choose. -->
-    <s3proxy.jackson.version>2.21</s3proxy.jackson.version>
+    <s3proxy.jackson.version>2.23</s3proxy.jackson.version>
     <!-- Coverage-guided fuzzing, profile "fuzz" of snapshot only. -->
     <jazzer.version>0.30.0</jazzer.version>
-    <!-- 2.0.0 is published without its all-deps jar. -->
+    <!-- Version 2 wraps lambdas differently, and would rewrite the files that are exempt from such passes. -->
     <google-java-format.version>1.37.0</google-java-format.version>
     <!-- Linters; see .mvn/lint. -->
-    <errorprone.version>2.53.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
+    <enforcer.plugin.version>3.8.0</enforcer.plugin.version>
     <toolchains.plugin.version>3.3.0</toolchains.plugin.version>
-    <resources.plugin.version>3.3.1</resources.plugin.version>
+    <resources.plugin.version>3.5.0</resources.plugin.version>
     <compiler.plugin.version>3.16.0</compiler.plugin.version>
-    <surefire.plugin.version>3.6.1</surefire.plugin.version>
+    <surefire.plugin.version>3.7.0</surefire.plugin.version>
     <jar.plugin.version>3.5.1</jar.plugin.version>
     <dependency.plugin.version>3.11.0</dependency.plugin.version>
-    <helper.plugin.version>3.6.1</helper.plugin.version>
+    <helper.plugin.version>3.9.1</helper.plugin.version>
     <shade.plugin.version>3.6.2</shade.plugin.version>
-    <exec.plugin.version>3.6.4</exec.plugin.version>
-    <!-- Later versions need Maven 3.9. -->
-    <protobuf.plugin.version>3.10.3</protobuf.plugin.version>
+    <exec.plugin.version>3.8.1</exec.plugin.version>
+    <protobuf.plugin.version>5.1.14</protobuf.plugin.version>
 
     <!-- Flags that the tests share with the launcher. -->
     <test.jvm.flags>-Xss8m -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED --add-exports=java.management/sun.management=ALL-UNNAMED --add-exports=java.base/jdk.internal.module=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.net.preferIPv4Stack=true</test.jvm.flags>
@@ -409,7 +407,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf.plugin.version}</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <ignoreProjectDependencies>true</ignoreProjectDependencies>
           </configuration>
           <executions>
@@ -423,6 +421,27 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${enforcer.plugin.version}</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Engram needs Maven 3.10 or newer. ./engram up and ./engram test install it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -43,8 +43,10 @@ def soak(minutes: int, *options: str) -> Part:
 
 
 UPSTREAM = "client-compat/upstream/run"
-# The subshell installs the system's packages, and leaves Maven the caller's environment.
-MAVEN = ["bash", "-c", "(. .mvn/tools.sh && provide_test_tools) && exec mvn -B verify"]
+# The subshell installs the system's packages, and leaves Maven the caller's environment,
+# apart from the PATH that leads to the required Maven and Node.js.
+TOOLS_PATH = '. .mvn/tools.sh && provide_test_tools >&2 && echo "$PATH"'
+MAVEN = ["bash", "-c", f"PATH=$({TOOLS_PATH}) && exec mvn -B verify"]
 PARTS = {
     "default": Part(19, [".ci/run"]),
     "maven": Part(40, MAVEN, has_classes=False, has_own_worktree=True),

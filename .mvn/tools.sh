@@ -15,8 +15,8 @@ conda_hint="install micromamba, mamba or conda and run this command again"
 
 has() { command -v "$1" >/dev/null; }
 has_java() { "$find_java" >/dev/null 2>&1; }
-# Vite needs require() of ES modules, which Node.js has from 20.19 and 22.12.
-has_node() { has npm && node -e 'process.exit(+!process.features.require_module)'; }
+has_maven() { has mvn && [[ $(mvn --version 2>/dev/null) =~ Apache\ Maven\ (3\.[1-9][0-9]|[4-9])\. ]]; }
+has_node() { has npm && [[ $(node --version 2>/dev/null) =~ ^v([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge 26 ]; }
 
 setup_failed() {
   echo "engram: $*" >&2
@@ -49,21 +49,29 @@ conda_create() {
 # conda_install NAME PACKAGE...: provides the packages in $tools/NAME.
 conda_install() { install_once "$1" conda_create "${@:2}"; }
 
-# unpack_download PREFIX URL SHA256: unpacks the top directory of a .tar.gz file as PREFIX.
+# unpack_archive PREFIX FILE SHA256: unpacks the top directory of a .tar.gz file as PREFIX.
+unpack_archive() {
+  if [ "$(sha256 <"$2")" != "$3  -" ]; then
+    echo "engram: ${2##*/} does not have the expected SHA-256 checksum"
+    return 1
+  fi
+  mkdir "$1" && tar -xzf "$2" -C "$1" --strip-components=1 --no-same-owner
+}
+
+sha256() { if has sha256sum; then sha256sum; else shasum -a 256; fi; }
+
+# unpack_download PREFIX URL SHA256
 unpack_download() (
-  archive=$(mktemp) || return
-  trap 'rm -f "$archive"' EXIT
+  work=$(mktemp -d) || return
+  trap 'rm -rf "$work"' EXIT
+  archive=$work/${2##*/}
   echo "engram: downloading ${2##*/} into $1 ..."
   if has curl; then
     curl -fsSL --connect-timeout 20 --speed-time 60 -o "$archive" "$2"
   else
     wget -nv --timeout=60 --tries=1 -O "$archive" "$2"
   fi || return
-  if [ "$(sha256sum <"$archive")" != "$3  -" ]; then
-    echo "engram: ${2##*/} does not have the expected SHA-256 checksum"
-    return 1
-  fi
-  mkdir "$1" && tar -xzf "$archive" -C "$1" --strip-components=1 --no-same-owner
+  unpack_archive "$1" "$archive" "$3"
 )
 
 # conda_use NAME PACKAGE...: also appends them to PATH, where they hide no system program.
@@ -100,6 +108,29 @@ maven_memory_flags() {
   [ "$(uname -s)" != Linux ] || echo -n "-XX:+UseTransparentHugePages "
 }
 
+provide_any_maven() {
+  if has mvn || conda_use maven maven openjdk=25; then
+    return
+  elif install_once debian-maven debian_unpack maven; then
+    PATH=$PATH:$tools/debian-maven/usr/share/maven/bin
+  else
+    apt_install maven
+  fi
+}
+
+# download_maven PREFIX VERSION SHA256: an older Maven fetches the release, so the user's mirrors
+# and proxies apply.
+download_maven() (
+  provide_any_maven && work=$(mktemp -d) || return
+  trap 'rm -rf "$work"' EXIT
+  echo "engram: downloading Maven $2 into $1 ..."
+  # The empty .mvn hides the configuration of any project above this directory.
+  mkdir "$work/.mvn" && cd "$work" &&
+    mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy \
+      "-Dartifact=org.apache.maven:apache-maven:$2:tar.gz:bin" -DoutputDirectory=. </dev/null &&
+    unpack_archive "$1" "apache-maven-$2-bin.tar.gz" "$3"
+)
+
 provide_maven() {
   # Maven's toolchain discovery reads variables named JAVA*_HOME.
   JAVA25_HOME=$(dirname "$(dirname "$(readlink -f "$("$find_java")")")")
@@ -111,13 +142,10 @@ provide_maven() {
     export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow $MAVEN_OPTS"
   fi
   has java || export JAVA_HOME=${JAVA_HOME:-$JAVA25_HOME}
-  if has mvn || conda_use maven maven=3.9 openjdk=25; then
-    return
-  elif install_once debian-maven debian_unpack maven; then
-    PATH=$PATH:$tools/debian-maven/usr/share/maven/bin
-  else
-    apt_install maven || setup_failed "mvn is missing; install Maven 3.8 or newer, or $conda_hint"
-  fi
+  has_maven && return
+  install_once maven-release download_maven 3.10.3 b1700e1b386c37af31b844749c33b478b7074646af6bd7f399eede47538176a1 ||
+    setup_failed "the build needs Maven 3.10 or newer; install it, or $conda_hint"
+  PATH=$tools/maven-release/bin:$PATH
 }
 
 # prepare_build CHECKOUT
@@ -180,12 +208,11 @@ provide_packages() {
     "installed; on Debian, run as root: apt-get install ${missing[*]}"
 }
 
-# Debian's Node.js loads files from /usr/share, so it cannot be unpacked privately like the JDK.
 download_node() {
-  local version=v22.14.0 cpu sum
+  local version=v26.13.1 cpu sum
   case $(uname -sm) in
-    'Linux x86_64') cpu=x64 sum=9d942932535988091034dc94cc5f42b6dc8784d6366df3a36c4c9ccb3996f0c2 ;;
-    'Linux aarch64') cpu=arm64 sum=8cf30ff7250f9463b53c18f89c6c606dfda70378215b2c905d0a9a8b08bd45e0 ;;
+    'Linux x86_64') cpu=x64 sum=518674de2b621728a5e4486f5fb3b7d2900bb3cc4aa97969edaa463db99f9778 ;;
+    'Linux aarch64') cpu=arm64 sum=80a330b35415382878df18d41afbd106ea89bfb3be0087d6608e289a14c5cc7d ;;
     *) return 1 ;;
   esac
   install_once nodejs-release unpack_download \
@@ -194,14 +221,13 @@ download_node() {
 
 provide_node() {
   has_node && return
-  if conda_install nodejs nodejs=22; then
+  if conda_install nodejs nodejs=26; then
     PATH=$tools/nodejs/bin:$PATH
   elif download_node; then
     PATH=$tools/nodejs-release/bin:$PATH
-  else
-    apt_install nodejs npm
+    has_node || apt_install libatomic1 # The release links to it, and a minimal system lacks it.
   fi
-  has_node || setup_failed "the console and the tests need npm and Node.js 20.19, 22.12 or newer;" \
+  has_node || setup_failed "the console and the tests need npm and Node.js 26 or newer;" \
     "install them, or $conda_hint"
 }
 

@@ -36,12 +36,6 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <dependency>
-        <!-- Otherwise the BOM of the SDK overrides this version in modules that use the control plane. -->
-        <groupId>software.amazon.awssdk</groupId>
-        <artifactId>sns</artifactId>
-        <version>${awssdk.sns.version}</version>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 </project>

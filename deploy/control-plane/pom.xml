@@ -13,7 +13,7 @@
   <description>The MemoryDB API and the console's server</description>
 
   <properties>
-    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
+    <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
   </properties>
 
   <dependencies>
@@ -55,7 +55,6 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sns</artifactId>
-      <version>${awssdk.sns.version}</version>
       <exclusions>
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>

@@ -30,7 +30,7 @@
         <dependency>
           <groupId>org.springframework.ai</groupId>
           <artifactId>spring-ai-redis-store</artifactId>
-          <version>1.1.2</version>
+          <version>2.0.0</version>
         </dependency>
       </dependencies>
     </profile>
@@ -40,7 +40,7 @@
         <dependency>
           <groupId>dev.langchain4j</groupId>
           <artifactId>langchain4j-community-redis</artifactId>
-          <version>1.11.0-beta19</version>
+          <version>1.13.0-beta23</version>
         </dependency>
       </dependencies>
     </profile>

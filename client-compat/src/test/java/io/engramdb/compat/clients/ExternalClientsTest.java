@@ -172,7 +172,7 @@ class ExternalClientsTest {
     try {
       version = Command.run(EXIT_LIMIT, "node", "--version").orFail().out().strip();
     } catch (AssertionError missing) {
-      throw new AssertionError("missing on this machine: nodejs 20 or newer and npm", missing);
+      throw new AssertionError("missing on this machine: nodejs 26 or newer and npm", missing);
     }
     if (Integer.parseInt(version.substring(1).split("\\.")[0]) < LEAST_NODE_VERSION) {
       throw new AssertionError("node " + version + " is too old: 20 or newer, please");

@@ -72,7 +72,7 @@ class CloneLauncherIT {
       FileTrees.copy(Settings.root().resolve(name), file(name));
     }
     script("bin/java", JAVA);
-    script("bin/mvn", "#!/bin/sh\ntouch " + LIBRARY);
+    script("bin/mvn", "#!/bin/sh\necho Apache Maven 3.10.3\ntouch " + LIBRARY);
     write("version", "25.0.3+9-LTS");
     write("trainings", "");
     write("pom.xml", "");

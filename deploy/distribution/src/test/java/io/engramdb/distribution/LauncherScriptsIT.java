@@ -145,6 +145,41 @@ class LauncherScriptsIT {
     assertEquals(heapMb, bash(script).orFail().out().strip());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "has_maven, Apache Maven 3.8.7,        false",
+    "has_maven, Apache Maven 3.9.16 (abc), false",
+    "has_maven, Apache Maven 3.10.0 (abc), true",
+    "has_maven, Apache Maven 4.0.0,        true",
+    "has_maven, '',                        false",
+    "has_node,  v8.17.0,                   false",
+    "has_node,  v24.21.0,                  false",
+    "has_node,  v26.0.0,                   true",
+    "has_node,  v27.1.0,                   true",
+    "has_node,  '',                        false"
+  })
+  void aToolThatIsTooOldCountsAsMissing(String check, String version, boolean accepted) {
+    String script =
+        ". .mvn/tools.sh; mvn() { echo '%s'; }; node() { mvn; }; npm() { true; }; %s"
+            .formatted(version, check);
+    assertEquals(accepted ? 0 : 1, bash(script).exitCode());
+  }
+
+  @Test
+  void aMavenReleaseWithAnotherChecksumIsNotInstalled() {
+    Command.Result result =
+        bash(
+            """
+            . .mvn/tools.sh
+            mvn() { [[ $* =~ apache-maven:([^:]+) ]] && touch "apache-maven-${BASH_REMATCH[1]}-bin.tar.gz"; }
+            provide_maven
+            """);
+    assertEquals(3, result.exitCode(), result::toString);
+    assertTrue(result.err().contains("checksum"), result::toString);
+    assertTrue(result.err().contains("needs Maven 3.10"), result::toString);
+    assertFalse(Files.exists(directory.resolve("maven-release")));
+  }
+
   @Test
   void downloadIsUnpackedOnceAndOnlyWithTheRightChecksum() throws IOException {
     byte[] archive =

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the inbox of appends finish a follower's append once it is on disk.
  *
- * <p>Ratis 3.3.0 gives that to a pool, and the pool's thread then woke the thread of appends, which
+ * <p>Ratis 3.3.1 gives that to a pool, and the pool's thread then woke the thread of appends, which
  * sends the acknowledgement: one change of thread more than needed, while a client waits. There is
  * no option for it, so the pool is exchanged for one that looks who gives it work. From the disk
  * thread that is finished appends and nothing else; everybody else's work may block and goes to the

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a member from applying committed entries more often than its {@link Pace} allows.
  *
- * <p>Ratis 3.3.0 wakes its applying thread for each append that tells a follower of a commit, just
+ * <p>Ratis 3.3.1 wakes its applying thread for each append that tells a follower of a commit, just
  * before the follower acknowledges that append. Where processors are few, the thread was in the way
  * of the acknowledgement for which a client waits. There is no option for it, so what the thread
  * waits for is exchanged for something that makes it pause, and that remembers a signal which came

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps Ratis from counting a leader's commits more often than its {@link Pace} allows.
  *
- * <p>Ratis 3.3.0 wakes a thread for each flush and each acknowledgement, which counts and wakes the
+ * <p>Ratis 3.3.1 wakes a thread for each flush and each acknowledgement, which counts and wakes the
  * applying thread. With small records the two took a fifth of a processor from the thread that
  * executes commands, for nobody: {@code CommitWatch} has told of the commit before. There is no
  * option for it, so the queue from which the counting thread gets its events is exchanged for one

@@ -7,7 +7,7 @@ import org.apache.ratis.util.PureJavaCrc32C;
 /**
  * The checksum of the log's entries, computed with the instruction that processors have for it.
  *
- * <p>Ratis 3.3.0 computes it in plain Java, which was more than a quarter of its disk thread's work
+ * <p>Ratis 3.3.1 computes it in plain Java, which was more than a quarter of its disk thread's work
  * under load: 0.63 ms for a megabyte instead of 0.05. The values are the same, and each start of a
  * member compares them with what was written. One thread.
  */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class RatisVersion {
-  private static final String SUPPORTED = "3.3.0";
+  private static final String SUPPORTED = "3.3.1";
 
   private RatisVersion() {}
 

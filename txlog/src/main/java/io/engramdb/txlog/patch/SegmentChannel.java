@@ -10,7 +10,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 
 /**
- * The open segment as Ratis 3.3.0 writes it: it appends entries, and preallocates by writing zeros
+ * The open segment as Ratis 3.3.1 writes it: it appends entries, and preallocates by writing zeros
  * at the end. It uses no other operation. One thread at a time.
  *
  * <p>Size and position are kept here. Ratis asks for both before each entry. That costs two system

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes Ratis' picture of the log in memory small.
  *
- * <p>For each entry of the whole log, on every member, Ratis 3.3.0 keeps ten objects with 250
+ * <p>For each entry of the whole log, on every member, Ratis 3.3.1 keeps ten objects with 250
  * bytes, and ten more with the entry itself while its segment is cached. With small records that
  * was more heap than the log takes on disk, and most of what young collections had to copy. There
  * is no option for it, so the maps in question are exchanged for {@link RecordOffsets} and {@link

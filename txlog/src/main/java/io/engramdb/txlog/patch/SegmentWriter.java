@@ -15,7 +15,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges two things with which Ratis 3.3.0 writes each segment of the log, for want of options:
+ * Exchanges two things with which Ratis 3.3.1 writes each segment of the log, for want of options:
  * the checksum by {@link LogChecksum} and the file by {@link SegmentChannel}.
  *
  * <p>Disk thread only, but for the constructor and {@link #isUsedBy}.

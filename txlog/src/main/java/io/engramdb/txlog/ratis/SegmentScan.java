@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one segment file of Ratis, frame by frame, without Ratis.
  *
- * <p>Format (Ratis 3.3.0, {@code SegmentedRaftLogOutputStream}): the 8 bytes "RaftLog1", then
+ * <p>Format (Ratis 3.3.1, {@code SegmentedRaftLogOutputStream}): the 8 bytes "RaftLog1", then
  * frames of: length of the entry as a variable-length number, the entry, CRC32C of both (4 bytes,
  * big-endian). A zero byte where a frame would begin ends the log; only zeros follow it.
  *

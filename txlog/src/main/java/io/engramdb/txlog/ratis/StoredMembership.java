@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A checksummed copy of the newest committed membership entry. After compaction Ratis has the
- * membership only in {@code raft-meta.conf}; it ignores failures to write or read that file and
+ * membership only in {@code raft-meta.conf}, which has no checksum. If that file is missing, Ratis
  * falls back to the members the shard began with.
  */
 @NullMarked
@@ -22,12 +22,14 @@ final class StoredMembership {
 
   private final Path copy;
   private final Path original;
+  private final Path founders;
   private @Nullable LogEntryProto newest;
 
   /** Reads both files; changes nothing. */
   StoredMembership(MemberDirectory directory) {
     copy = directory.root().resolve("members");
     original = directory.segments().resolve("raft-meta.conf");
+    founders = directory.segments().resolve("raft-meta.bootstrap");
     newest = read(copy);
     // Newer after a crash between the two writes, or after an earlier release ran here.
     LogEntryProto ofRatis = read(original);
@@ -61,6 +63,9 @@ final class StoredMembership {
 
   /** Makes both files hold this entry, or removes them; only while Ratis is not running. */
   void reset(@Nullable LogEntryProto entry) throws IOException {
+    // Ratis stores the members that it was started with. It would refuse other ones from
+    // FallbackMembership, and would prefer the stored ones to none.
+    Files.deleteIfExists(founders);
     newest = entry;
     if (entry == null) {
       Files.deleteIfExists(original);

@@ -26,7 +26,7 @@ class RatisMismatchTest {
     Files.writeString(folder.resolve("pom.properties"), "version=3.4.0");
     try (URLClassLoader loader = new URLClassLoader(new URL[] {root.toUri().toURL()}, null)) {
       assertEquals(
-          "this build needs ratis-server 3.3.0, but the class path has 3.4.0",
+          "this build needs ratis-server 3.3.1, but the class path has 3.4.0",
           assertThrows(IOException.class, () -> RatisVersion.check(loader)).getMessage());
     }
   }

@@ -25,6 +25,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -242,6 +245,21 @@ class LogRecoveryTest {
     Path file = Files.writeString(folder.resolve("raft-meta.conf"), "garbage");
     prepare(LogPosition.NONE);
     assertArrayEquals(original.get(file), Files.readAllBytes(file));
+  }
+
+  @Test
+  void theFoundersThatRatisStoredAtAnEarlierStartAreIgnored() throws IOException {
+    RaftConfigurationProto others =
+        RaftConfigurationProto.newBuilder()
+            .addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("other")))
+            .build();
+    for (byte[] founders : List.of(others.toByteArray(), new byte[0], new byte[] {-1})) {
+      restoreLog();
+      Files.delete(root.resolve("members"));
+      Files.delete(folder.resolve("raft-meta.conf"));
+      Files.write(folder.resolve("raft-meta.bootstrap"), founders);
+      assertStartsWith(15);
+    }
   }
 
   @Test

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The schedule in which a leader of Ratis 3.3.0 counts its own disk for entries that are not on it.
+ * The schedule in which a leader of Ratis 3.3.1 counts its own disk for entries that are not on it.
  *
  * <ol>
  *   <li>A, which leads, is cut off and writes ten entries to its disk that nobody else gets. B

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The schedule in which Ratis 3.3.0 loses an acknowledged record, replayed step by step: leader L,
+ * The schedule in which Ratis 3.3.1 loses an acknowledged record, replayed step by step: leader L,
  * follower F whose disk stalls, candidate C.
  *
  * <ol>
