@@ -31,7 +31,7 @@ def npm(names: str) -> tuple[str, str]:
     return "deploy/console/package.json", rf'"(?:{names})": (?:"[^"]*"|\{{[^}}]*)'
 
 
-TYPESCRIPT = [npm(r"typescript|@types/.+?"), ("deploy/console/tsconfig.json", WHOLE)]
+TYPESCRIPT = [npm(r"typescript|@types(?:cript)?/.+?"), ("deploy/console/tsconfig.json", WHOLE)]
 # Each linter's version and settings: a file, and a pattern for the passages that matter.
 SETTINGS = {
     "format": [maven("google-java-format.version"), (".mvn/format", r'-jar "\$jar".*?"@\$list"')],
