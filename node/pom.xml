@@ -203,6 +203,19 @@
               <outputDirectory>${project.build.directory}/lib/s3</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- JarFolder and the packages ignore the versions that earlier builds left there. -->
+            <id>list-of-s3-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <prefix>.</prefix>
+              <outputFile>${project.build.directory}/lib/s3/class-path.txt</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

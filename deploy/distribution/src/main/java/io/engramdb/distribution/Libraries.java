@@ -60,7 +60,7 @@ final class Libraries {
     }
     copy(List.of(node), app);
     copy(classPath(node), app.resolve("lib"));
-    copy(FileTrees.files(node.resolveSibling("lib/s3")), app.resolve("lib/s3"));
+    copy(listedIn(node.resolveSibling("lib/s3/class-path.txt")), app.resolve("lib/s3"));
 
     Path control = release.jar("deploy/control-plane");
     copy(List.of(control), app.resolve("control"));
@@ -73,6 +73,10 @@ final class Libraries {
       String entries = file.getManifest().getMainAttributes().getValue("Class-Path");
       return Stream.of(entries.split(" ")).map(jar::resolveSibling).toList();
     }
+  }
+
+  private static List<Path> listedIn(Path list) throws IOException {
+    return Stream.of(Files.readString(list).split(":")).map(list::resolveSibling).toList();
   }
 
   private void copy(List<Path> jars, Path directory) throws IOException {

@@ -1,6 +1,5 @@
 package io.engramdb.snapshot.objects;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
@@ -71,14 +70,14 @@ public final class S3Library {
     try {
       Path self = Path.of(location().toURI());
       Path folder = self.resolveSibling(FOLDER);
-      File[] files = folder.toFile().listFiles((unused, name) -> name.endsWith(".jar"));
-      if (files == null || files.length == 0) {
+      List<Path> files = JarFolder.jars(folder);
+      if (files.isEmpty()) {
         throw new StoreException(
             StoreFault.REFUSED, "the libraries for S3 are missing: " + folder + " has none");
       }
       List<URL> urls = new ArrayList<>();
-      for (File each : files) {
-        urls.add(each.toURI().toURL());
+      for (Path each : files) {
+        urls.add(each.toUri().toURL());
       }
       return urls.toArray(URL[]::new);
     } catch (URISyntaxException e) {
