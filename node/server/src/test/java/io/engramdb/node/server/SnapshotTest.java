@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -44,12 +45,13 @@ class SnapshotTest {
       "\"#!lua name=mylib\\nredis.register_function('my_eight',function() return 8 end)\"";
 
   @TempDir private Path directory;
+  private final Map<String, String> deadlines = new HashMap<>();
 
   private LoneNode start(String... more) throws Exception {
     return new LoneNode(directory, more);
   }
 
-  private static void write(LoneNode node, String prefix, int keys) throws IOException {
+  private void write(LoneNode node, String prefix, int keys) throws IOException {
     for (int i = 0; i < keys; i++) {
       assertEquals("+OK|", node.client.ask("SET " + prefix + i + " " + "v".repeat(100) + i));
     }
@@ -60,9 +62,12 @@ class SnapshotTest {
     assertTrue(node.client.ask("XADD " + prefix + "stream 1-1 f v").contains("1-1"));
     assertEquals("+OK|", node.client.ask("XGROUP CREATE " + prefix + "stream g 0"));
     assertEquals("+OK|", node.client.ask("SET " + prefix + "volatile v EX 10000"));
+    String deadline = node.client.ask("PEXPIRETIME " + prefix + "volatile");
+    assertTrue(deadline.matches(":[0-9]{13}\\|"), deadline);
+    deadlines.put(prefix, deadline);
   }
 
-  private static void check(LoneNode node, String prefix, int keys) throws IOException {
+  private void check(LoneNode node, String prefix, int keys) throws IOException {
     String last = "v".repeat(100) + (keys - 1);
     assertTrue(node.client.ask("GET " + prefix + (keys - 1)).contains(last));
     assertTrue(node.client.ask("LINDEX " + prefix + "list 0").contains("a"));
@@ -70,7 +75,7 @@ class SnapshotTest {
     assertTrue(node.client.ask("ZSCORE " + prefix + "zset m").contains("1.5"));
     assertEquals(":1|", node.client.ask("SISMEMBER " + prefix + "set 17"));
     assertTrue(node.client.ask("XINFO GROUPS " + prefix + "stream").contains("g"));
-    assertTrue(node.client.ask("TTL " + prefix + "volatile").matches(":9[0-9]{3}\\|"));
+    assertEquals(deadlines.get(prefix), node.client.ask("PEXPIRETIME " + prefix + "volatile"));
   }
 
   @Test
