@@ -78,7 +78,7 @@ final class CommandSplitter {
     others.remove(place);
     int length = RecordLimit.longestWord(maxBytes - RecordLimit.sizeOf(others));
     if (length < maxBytes / 4 || length < 1) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<List<byte[]>> pieces = new ArrayList<>();
     for (long from = 0; from < value.length; from += length) {
@@ -130,7 +130,7 @@ final class CommandSplitter {
       List<byte[]> element = command.subList(at, at + wordsOfElementAt.applyAsInt(at));
       long bytes = RecordLimit.sizeOf(element);
       if (bytes > roomBytes) {
-        return List.of();
+        return new ArrayList<>();
       }
       if (bytes > leftBytes) {
         pieces.add(new ArrayList<>(head));

@@ -3,6 +3,7 @@ package io.engramdb.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +93,7 @@ final class RecordLimit {
         pieces.add(change.asPiece(pieces.size(), piece));
       }
     }
-    return pieces;
+    return Collections.unmodifiableList(pieces);
   }
 
   private Change omit(Change change) {

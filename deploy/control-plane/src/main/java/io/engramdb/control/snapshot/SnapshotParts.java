@@ -43,7 +43,7 @@ final class SnapshotParts {
   /** Returns the snapshots in the root and in the folders of shards, oldest first. */
   static List<Located> list(StoreUrl root, SnapshotSeries series) throws IOException {
     if (root.scheme().equals(StoreUrl.FILE) && Files.notExists(Path.of(root.place()))) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<String> folders = new ArrayList<>(List.of(""));
     try (ObjectStore objects = ObjectStores.open(root)) {

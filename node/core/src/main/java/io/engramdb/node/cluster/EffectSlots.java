@@ -6,6 +6,7 @@ import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.command.WrittenKeys;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,6 +36,6 @@ public final class EffectSlots {
     for (KeySpec keys : spec.keys()) {
       keys.visit(effect, place -> slots.add(SlotHash.slotOf(effect, place)));
     }
-    return slots;
+    return Collections.unmodifiableList(slots);
   }
 }

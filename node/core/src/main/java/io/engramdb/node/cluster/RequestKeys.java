@@ -9,6 +9,7 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.engine.DatabaseKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -46,7 +47,7 @@ public final class RequestKeys {
     if (spec.databaseUse() == DatabaseUse.SELECTED_AND_LAST && target != database) {
       uses.add(use(target, args, 1, INSERTED));
     }
-    return uses;
+    return Collections.unmodifiableList(uses);
   }
 
   /** As {@link #of}, followed by the keys that the request may create without naming them. */

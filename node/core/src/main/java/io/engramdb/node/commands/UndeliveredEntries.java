@@ -45,7 +45,7 @@ final class UndeliveredEntries {
   static List<PendingEntry> list(
       ExecutionContext cx, StreamValue stream, StreamGroup group, long count) {
     if (group.undeliveredCount() == 0 && group.releasedCount() == 0) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<PendingEntry> found = new ArrayList<>();
     long[] wanted = {count == 0 ? Long.MAX_VALUE : count};

@@ -6,6 +6,7 @@ import io.engramdb.node.engine.value.ValueCodec;
 import io.engramdb.node.engine.value.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -54,7 +55,7 @@ final class ColdSegments {
       ColdStore.Key key = record.key().plus(segments.size());
       segments.add(new ColdRecord(key, record.type(), null, length, length));
     }
-    return segments;
+    return Collections.unmodifiableList(segments);
   }
 
   /** Reads values in one batch, and blocks meanwhile. */

@@ -7,6 +7,7 @@ import io.engramdb.node.command.CommandError;
 import io.engramdb.node.command.CommandSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,7 +49,7 @@ public final class ReadableKeys {
       throw new CommandError(
           "NOPERM", "User " + account.name() + " has lost the permission to run this command");
     }
-    return patterns;
+    return Collections.unmodifiableList(patterns);
   }
 
   /** Adds the refusal of a key to the ACL log, and returns the error, which does not name it. */

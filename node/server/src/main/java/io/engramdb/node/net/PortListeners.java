@@ -133,7 +133,7 @@ final class PortListeners {
       all.forEach(descriptor -> links.add(target(descriptor)));
       return links;
     } catch (IOException | DirectoryIteratorException endedOrOfAnotherUser) {
-      return Set.of();
+      return new HashSet<>();
     }
   }
 

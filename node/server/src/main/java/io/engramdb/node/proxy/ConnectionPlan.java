@@ -26,7 +26,7 @@ final class ConnectionPlan implements Plan {
   @Override
   public List<Request> followUp(Operation operation, Routes routes) {
     if (operation.parts.size() > 1 || operation.parts.getFirst().failed) {
-      return List.of();
+      return new ArrayList<>();
     }
     mirror.listens |= startsListening;
     mirror.succeeded(operation);

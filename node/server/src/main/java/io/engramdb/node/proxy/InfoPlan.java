@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,7 @@ final class InfoPlan implements Plan {
     }
     shards = parts.size();
     single = shards == 1 && !parts.getFirst().optional && (coversAllSlots || !hasTotals);
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   private static @Nullable Request answeredBy(Route route, Operation operation) {

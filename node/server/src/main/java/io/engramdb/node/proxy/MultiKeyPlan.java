@@ -8,6 +8,7 @@ import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.KeyGroups;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,7 @@ final class MultiKeyPlan implements Plan {
       append(parts.get(partOfKey[key]), args, first, first + groups.step());
     }
     parts.forEach(part -> append(part, args, groups.end(), args.count()));
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   private static void append(Request part, Args args, int from, int to) {

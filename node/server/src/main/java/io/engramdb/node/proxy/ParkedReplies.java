@@ -71,7 +71,7 @@ final class ParkedReplies {
       indexed.add(entry);
     }
     if (indexed.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     boolean crossesSlots = writtenSlot < 0 || newestBySlot.containsKey(Request.SEVERAL_SLOTS);
     List<Receipt> receipts = new ArrayList<>();

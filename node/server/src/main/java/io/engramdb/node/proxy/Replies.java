@@ -9,6 +9,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.engramdb.node.command.EncodedReply;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ final class Replies {
       int index = i;
       pieces.addAll(reduce(arrays.stream().map(array -> array.get(index)).toList(), operator));
     }
-    return pieces;
+    return Collections.unmodifiableList(pieces);
   }
 
   static List<byte[]> concatenate(List<CollectedReply> arrays) {

@@ -62,7 +62,7 @@ final class PlacementExchange {
       if (shard.live()) {
         Received last = received.get(shard.id());
         if (last == null || last.placement().epoch() < shard.epoch()) {
-          return List.of();
+          return new ArrayList<>();
         }
         view.add(last.placement());
       }

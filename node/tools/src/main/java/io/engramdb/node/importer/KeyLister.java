@@ -8,6 +8,7 @@ import io.engramdb.node.replication.RespClient;
 import io.engramdb.node.replication.RespClient.ErrorReply;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Lists the keys of one side. One thread. */
@@ -132,7 +133,7 @@ final class KeyLister {
         if (database > 1) {
           connection.ask("SELECT", 0);
         }
-        return used;
+        return Collections.unmodifiableList(used);
       }
       if (!Long.valueOf(0).equals(connection.ask("DBSIZE"))) {
         used.add(database);

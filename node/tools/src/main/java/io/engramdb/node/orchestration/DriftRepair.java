@@ -39,7 +39,7 @@ public final class DriftRepair {
     MemberSettings before = policy.read();
     Set<String> departed = baseline == null ? null : baseline.differences(before);
     if (!policy.write(before, departed) && before.equals(baseline)) {
-      return Set.of();
+      return new TreeSet<>();
     }
     MemberSettings after = policy.read();
     Set<String> drifted = new TreeSet<>(before.differences(after));

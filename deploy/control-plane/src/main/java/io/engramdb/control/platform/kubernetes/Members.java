@@ -58,7 +58,7 @@ final class Members {
   synchronized List<Topology.Shard> observe() {
     List<ClusterState.Member> listed = listed();
     if (listed.isEmpty()) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<ObservedShard> observed = query(target(listed));
     Map<Integer, List<ClusterState.Member>> byShard =

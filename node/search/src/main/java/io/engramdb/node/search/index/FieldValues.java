@@ -8,6 +8,7 @@ import io.engramdb.node.search.model.Content;
 import io.engramdb.node.search.model.Decimals;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -100,7 +101,7 @@ record FieldValues(@Nullable Bytes hashValue, boolean shared, List<Json> matches
             throw wrongType(value, "a string");
           }
         });
-    return strings;
+    return Collections.unmodifiableList(strings);
   }
 
   double[] numbers() {

@@ -10,6 +10,7 @@ import io.engramdb.node.search.vector.PreparedVector;
 import io.engramdb.node.search.vector.VectorIndex;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** A VECTOR field. A JSON path may match several vectors, of which the nearest counts. */
@@ -67,7 +68,7 @@ final class VectorField implements FieldIndex {
     } catch (InvalidVectorException invalid) {
       throw new InvalidValueException(String.valueOf(invalid.getMessage()));
     }
-    return blobs;
+    return Collections.unmodifiableList(blobs);
   }
 
   @Override

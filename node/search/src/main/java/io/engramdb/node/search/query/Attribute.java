@@ -18,7 +18,7 @@ record Attribute(String name, Bytes value, QueryScanner scanner, int offset) {
   static List<Attribute> readAll(QueryContext context) {
     QueryScanner scanner = context.scanner;
     if (!scanner.acceptArrow('{')) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Attribute> attributes = new ArrayList<>();
     do {

@@ -3,6 +3,7 @@ package io.engramdb.node.search.text;
 import io.engramdb.node.base.Bytes;
 import io.engramdb.node.search.model.Query;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ final class QueryWords {
         words.add(folded);
       }
     }
-    return words;
+    return Collections.unmodifiableList(words);
   }
 
   /** Returns null for a prefix, suffix or infix that is too short to match anything. */

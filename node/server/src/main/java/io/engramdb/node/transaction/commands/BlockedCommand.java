@@ -282,7 +282,7 @@ final class BlockedCommand {
       String shard =
           Attempt.ownerOf(host, owners, RequestKeys.slotOf(Protos.keyOf(condition.getKey())));
       if (shard == null) {
-        return Map.of();
+        return new TreeMap<>();
       }
       wakeups
           .computeIfAbsent(shard, _ -> Wakeup.newBuilder())
