@@ -13,13 +13,13 @@ import org.springframework.ai.embedding.EmbeddingResponse;
 import org.springframework.ai.vectorstore.SearchRequest;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore;
 import org.springframework.ai.vectorstore.redis.RedisVectorStore.MetadataField;
-import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.RedisClient;
 
 /** Uses Spring AI's vector store; see ../../README.md. */
 final class SpringAiSearch {
   private final RedisVectorStore store;
 
-  private SpringAiSearch(JedisPooled jedis) {
+  private SpringAiSearch(RedisClient jedis) {
     store =
         RedisVectorStore.builder(jedis, new Model())
             .metadataFields(
@@ -36,7 +36,7 @@ final class SpringAiSearch {
     Target.forEach(
         arguments,
         target -> {
-          try (JedisPooled jedis = new JedisPooled(target.address())) {
+          try (RedisClient jedis = RedisClient.create(target.address())) {
             new SpringAiSearch(jedis).add();
             // A second instance finds the existing index.
             new SpringAiSearch(jedis).queryAndChange();
