@@ -9,7 +9,6 @@ import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.KeySpec;
 import io.engramdb.node.engine.DatabaseKey;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -35,7 +34,7 @@ public final class RequestKeys {
   /** In the order of the command's key specifications. A shard channel is no key. */
   public static List<Use> of(CommandSpec spec, Args args, int database) {
     if (spec.keys().isEmpty() || !spec.usesDatabase() || !spec.acceptsWords(args.count())) {
-      return List.of();
+      return new ArrayList<>();
     }
     List<Use> uses = new ArrayList<>(2);
     int target = targetDatabase(spec.databaseUse(), args, database);
@@ -47,7 +46,7 @@ public final class RequestKeys {
     if (spec.databaseUse() == DatabaseUse.SELECTED_AND_LAST && target != database) {
       uses.add(use(target, args, 1, INSERTED));
     }
-    return Collections.unmodifiableList(uses);
+    return uses;
   }
 
   /** As {@link #of}, followed by the keys that the request may create without naming them. */
