@@ -39,7 +39,7 @@ class ExternalClientsTest {
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(5);
   private static final Duration EXIT_LIMIT = Duration.ofMinutes(3);
   static final String PYTHON = "/usr/bin/python3";
-  private static final int LEAST_NODE_VERSION = 20;
+  private static final int LEAST_NODE_VERSION = 26;
   private static final String LOCK_FILE = "package-lock.json";
   private static final List<String> NODE_FILES =
       List.of(
@@ -175,7 +175,7 @@ class ExternalClientsTest {
       throw new AssertionError("missing on this machine: nodejs 26 or newer and npm", missing);
     }
     if (Integer.parseInt(version.substring(1).split("\\.")[0]) < LEAST_NODE_VERSION) {
-      throw new AssertionError("node " + version + " is too old: 20 or newer, please");
+      throw new AssertionError("node " + version + " is too old: 26 or newer, please");
     }
   }
 
