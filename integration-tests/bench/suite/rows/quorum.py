@@ -112,6 +112,8 @@ def failover(context: Context) -> list[Line]:
     ours = start_zones(context)
     context.prepare(ours)
     SET_EIGHT.run(ours, sizes.replica_seconds - sizes.takeover_seconds)
+    # After a failover, the new primary's compilers would take CPU time from the floor.
+    floor_sample = SET_EIGHT.run(floor, sizes.long_round_seconds)
     old = SET_EIGHT.run(ours, sizes.takeover_seconds)
     with ThreadPoolExecutor(1) as thread:
         command = thread.submit(ours.plan_failover)
@@ -126,7 +128,7 @@ def failover(context: Context) -> list[Line]:
         command.result()
     ours.fail_over()
     cold = SET_EIGHT.run(ours, sizes.takeover_seconds)
-    others = {"old primary": [old], FLOOR: [SET_EIGHT.run(floor, sizes.long_round_seconds)]}
+    others = {"old primary": [old], FLOOR: [floor_sample]}
     lines = []
     for event, new, target in (
         ("`engram failover`", planned, Target(0.7)),
