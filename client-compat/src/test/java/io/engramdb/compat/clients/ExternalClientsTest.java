@@ -175,7 +175,8 @@ class ExternalClientsTest {
       throw new AssertionError("missing on this machine: nodejs 26 or newer and npm", missing);
     }
     if (Integer.parseInt(version.substring(1).split("\\.")[0]) < LEAST_NODE_VERSION) {
-      throw new AssertionError("node " + version + " is too old: 26 or newer, please");
+      throw new AssertionError(
+          "node " + version + " is too old: " + LEAST_NODE_VERSION + " or newer, please");
     }
   }
 
