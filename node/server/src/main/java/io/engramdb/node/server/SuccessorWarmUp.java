@@ -15,6 +15,12 @@ final class SuccessorWarmUp implements WarmUp {
   private static final String DIRECTIVE = "successor-warm-up";
   private static final long BUSY_RECORDS_PER_SECOND = 300;
 
+  /** On a saturated machine, the rehearsal takes CPU time from the load that it is meant for. */
+  private static final long STILL_BUSY_RECORDS_PER_SECOND = BUSY_RECORDS_PER_SECOND / 10;
+
+  /** Real loads have gaps, and the start of the tool that asks can cause one. */
+  private static final long QUIET_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   /** After about so many records, the JVM has optimized the code that runs once for each. */
   private static final long WARM_RECORDS = 50_000;
 
@@ -29,6 +35,7 @@ final class SuccessorWarmUp implements WarmUp {
   private long sampledIndex = -1;
 
   private boolean busy;
+  private long lastBusyNanos;
   private long ledRecords;
 
   SuccessorWarmUp(Configuration configuration, ReplicaWatch process) {
@@ -43,7 +50,14 @@ final class SuccessorWarmUp implements WarmUp {
       return;
     }
     long records = sampledIndex >= 0 && state.showsData() ? appliedIndex - sampledIndex : 0;
-    busy = records > 0 && elapsedNanos / records <= SECOND_NANOS / BUSY_RECORDS_PER_SECOND;
+    long minRate =
+        busy && process.request.isOpen() ? STILL_BUSY_RECORDS_PER_SECOND : BUSY_RECORDS_PER_SECOND;
+    if (records > 0 && elapsedNanos / records <= SECOND_NANOS / minRate) {
+      busy = true;
+      lastBusyNanos = nowNanos;
+    } else if (nowNanos - lastBusyNanos >= QUIET_AFTER_NANOS) {
+      busy = false;
+    }
     ledRecords += state.leads() ? records : 0;
     sampledIndex = state.showsData() ? appliedIndex : -1;
     sampledNanos = nowNanos;

@@ -36,14 +36,18 @@ class SuccessorWarmUpTest {
     warmUp = new SuccessorWarmUp(configuration, process);
   }
 
-  /** Returns whether a failover that asks afterwards has to wait. */
-  private boolean waitsAfter(ShardState state, int seconds, int recordsPerSecond) {
+  private void run(ShardState state, int seconds, int recordsPerSecond) {
     for (int tick = 0; tick < 10 * seconds; tick++) {
       nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
       index += recordsPerSecond / 10;
       entry.report(state, /* stopping= */ false, budget);
       warmUp.sample(state, index, nowNanos);
     }
+  }
+
+  /** Returns whether a failover that asks afterwards has to wait. */
+  private boolean waitsAfter(ShardState state, int seconds, int recordsPerSecond) {
+    run(state, seconds, recordsPerSecond);
     warmUp.request();
     return warmUp.isPending();
   }
@@ -78,7 +82,37 @@ class SuccessorWarmUpTest {
     assertFalse(waitsAfter(ShardState.FOLLOWING, 5, 100));
     assertNull(process.replica());
     assertTrue(waitsAfterBusySeconds(2));
-    assertFalse(waitsAfter(ShardState.FOLLOWING, 2, 0));
+    assertFalse(waitsAfter(ShardState.FOLLOWING, 12, 0));
+  }
+
+  @Test
+  void aGapInTheLoadNeitherPreventsNorEndsTheWait() {
+    run(ShardState.FOLLOWING, 5, 2000);
+
+    assertTrue(waitsAfter(ShardState.FOLLOWING, 8, 0));
+    assertTrue(waitsAfterBusySeconds(2));
+    assertTrue(waitsAfter(ShardState.FOLLOWING, 8, 0));
+  }
+
+  @Test
+  void aLoadThatTheRehearsalSlowsDownKeepsTheWait() {
+    assertTrue(waitsAfter(ShardState.FOLLOWING, 2, 400));
+
+    assertTrue(waitsAfter(ShardState.FOLLOWING, 120, 50));
+  }
+
+  @Test
+  void aLoadThatHasFallenBeforeTheRequestCausesNoWait() {
+    run(ShardState.FOLLOWING, 5, 2000);
+
+    assertFalse(waitsAfter(ShardState.FOLLOWING, 12, 100));
+  }
+
+  @Test
+  void aQuietShardDoesNotWaitForTheRequestOfAnother() {
+    process.request.make();
+
+    assertFalse(waitsAfter(ShardState.FOLLOWING, 5, 100));
   }
 
   @Test
