@@ -118,6 +118,8 @@ class CacheChurnScenario {
         admin.call("BGSAVE");
         Await.passes(half);
         load.stop();
+      } catch (AssertionError e) {
+        throw new AssertionError("the primary's log ends with:\n" + cluster.logTail(primary), e);
       }
       NodeInfo info = NodeInfo.of(admin);
       System.out.printf(

@@ -511,7 +511,9 @@ final class ConnectionHandler implements ClientSocket.Listener, ReassignableConn
 
   /** Called while any request waits for memory. */
   void skipOverdueRequest(long elapsedMs) {
-    pump.skipIfOverdue(elapsedMs);
+    if (session != null) {
+      pump.skipIfOverdue(session, elapsedMs, window.mayDropData());
+    }
   }
 
   /**

@@ -20,6 +20,9 @@ final class ReceiveWindows {
   /** About what Linux lets a buffer grow to by default. */
   private static final long LARGE_BYTES = 8 << 20;
 
+  /** The largest buffer that recent versions of Linux allow by default. */
+  private static final long MAX_WINDOW_BYTES = 32 << 20;
+
   private static final int SAMPLE_BYTES = 256 << 10;
 
   /** A socket that needs more round trips for a sample is not limited by a small buffer. */
@@ -76,7 +79,7 @@ final class ReceiveWindows {
       Window holder = holders.next();
       if (now - holder.keptUntilNanos >= 0) {
         holders.remove();
-        holder.socket.boundBuffer();
+        holder.shrink();
         return true;
       }
     }
@@ -91,11 +94,34 @@ final class ReceiveWindows {
     private int sampledBytes;
     private boolean closed;
 
+    /** Linux enlarges a buffer only while data arrive. */
+    private boolean mayHaveGrown;
+
+    /** The most that may remain of the window that the peer had before the buffer shrank. */
+    private long offeredBytes;
+
     private Window(Socket socket) {
       this.socket = socket;
     }
 
+    /**
+     * Whether the kernel may drop data of this socket. TCP cannot take back a window, so the peer
+     * may send more than a shrunk buffer holds. It retransmits at doubling intervals, and so stays
+     * silent for up to as long as the socket was not read.
+     */
+    boolean mayDropData() {
+      return offeredBytes > 0;
+    }
+
+    private void shrink() {
+      socket.boundBuffer();
+      if (mayHaveGrown) {
+        offeredBytes = MAX_WINDOW_BYTES;
+      }
+    }
+
     void received(int bytes) {
+      offeredBytes -= bytes;
       sampledBytes += bytes;
       if (sampledBytes >= SAMPLE_BYTES && !closed) {
         endSample();
@@ -107,6 +133,7 @@ final class ReceiveWindows {
       boolean full = now - sampleStartNanos <= SAMPLE_ROUND_TRIPS * socket.roundTripNanos();
       sampledBytes = 0;
       sampleStartNanos = now;
+      mayHaveGrown |= large.contains(this);
       if (!full) {
         return;
       }
@@ -114,6 +141,7 @@ final class ReceiveWindows {
       long limit = Math.clamp(budgetBytes.getAsLong() / LARGE_BYTES, MIN_LARGE, MAX_LARGE);
       if (!large.contains(this) && makeRoom(limit)) {
         large.add(this);
+        mayHaveGrown = true;
         socket.releaseBuffer();
       }
     }

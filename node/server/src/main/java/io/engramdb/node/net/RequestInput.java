@@ -6,6 +6,7 @@ import io.engramdb.node.base.HeapCost;
 import io.engramdb.node.resp.RespRequestDecoder;
 import io.engramdb.node.session.RequestHandler;
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the bytes of one connection's requests lie.
@@ -49,6 +50,9 @@ final class RequestInput {
 
   private static final long STALL_MS = 2000;
 
+  /** Replaces STALL_MS for a sender that may be waiting to retransmit; below MAX_WAIT_MS. */
+  private static final long RETRANSMISSION_STALL_MS = 15_000;
+
   /** A request that has waited this long for memory, in a queue that stands still, is skipped. */
   private static final long MAX_WAIT_MS = 20_000;
 
@@ -72,6 +76,7 @@ final class RequestInput {
   private long wantedBytes;
   private long waitedMs;
   private long stalledMs;
+  private boolean wasWaiting;
   private long recentBytes;
 
   /**
@@ -249,9 +254,15 @@ final class RequestInput {
    * Accounts for time in which some request waited for memory, and skips the incomplete request of
    * this connection if it has waited too long, or holds memory without making progress.
    *
-   * @return whether the request was skipped
+   * @param mayDropData see {@link ReceiveWindows.Window#mayDropData}
+   * @return why the request was skipped, or null if it was not
    */
-  boolean skipIfOverdue(long elapsedMs) {
+  @Nullable Overdue skipIfOverdue(long elapsedMs, boolean mayDropData) {
+    if (wasWaiting != isWaiting()) {
+      // The sender's stalls and the server's have separate limits.
+      wasWaiting = isWaiting();
+      stalledMs = 0;
+    }
     if (isWaiting()) {
       if (budget.hasAdvanced(ticket)) {
         waitedMs = 0;
@@ -269,11 +280,22 @@ final class RequestInput {
     } else if (own.length > smallLimit() || ticket.grantedBytes() > 0) {
       stalledMs += elapsedMs;
     }
-    boolean overdue = waitedMs > MAX_WAIT_MS || stalledMs > STALL_MS;
-    if (overdue) {
+    Overdue overdue = overdue(mayDropData);
+    if (overdue != null) {
       skip();
     }
     return overdue;
+  }
+
+  private @Nullable Overdue overdue(boolean mayDropData) {
+    if (!isWaiting()) {
+      long limitMs = mayDropData ? RETRANSMISSION_STALL_MS : STALL_MS;
+      return stalledMs > limitMs ? Overdue.STALLED : null;
+    }
+    if (waitedMs > MAX_WAIT_MS) {
+      return Overdue.WAITED;
+    }
+    return stalledMs > STALL_MS ? Overdue.OBSTRUCTED : null;
   }
 
   /** Brings what is left over into the connection's own array; the loop's one is free again. */

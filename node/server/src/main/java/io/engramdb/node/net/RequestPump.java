@@ -196,8 +196,9 @@ final class RequestPump {
   }
 
   /** See {@link RequestInput#skipIfOverdue}. */
-  void skipIfOverdue(long elapsedMs) {
-    if (needsBytes() && input.skipIfOverdue(elapsedMs)) {
+  void skipIfOverdue(RequestHandler session, long elapsedMs, boolean mayDropData) {
+    if (needsBytes() && input.skipIfOverdue(elapsedMs, mayDropData) instanceof Overdue overdue) {
+      LOG.warn("a request of client {} gets -OOM: {}", session.state().address, overdue.reason);
       connection.resume();
     }
   }

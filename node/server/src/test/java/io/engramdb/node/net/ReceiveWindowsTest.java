@@ -96,6 +96,25 @@ class ReceiveWindowsTest {
   }
 
   @Test
+  void onlyABufferThatHasGrownAndShrunkMayDropData() {
+    Client idle = new Client(NEAR);
+    Client writer = new Client(NEAR);
+    write(List.of(writer));
+    assertFalse(writer.window.mayDropData());
+
+    Client bounded = connect(100, NEAR).getFirst();
+    write(List.of(writer, bounded));
+
+    assertTrue(writer.window.mayDropData());
+    assertFalse(idle.window.mayDropData());
+    assertFalse(bounded.window.mayDropData());
+    for (int second = 0; second < 16; second++) {
+      write(List.of(writer));
+    }
+    assertFalse(writer.window.mayDropData(), "it has used up any earlier window");
+  }
+
+  @Test
   void aWindowIsFreeOnceItsWriterHasClosedOrRested() {
     List<Client> first = connect(8, DISTANT);
     write(first);

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -95,6 +96,50 @@ class RequestMemoryTest {
     stalled.send(request.substring(200_000));
     assertTrue(stalled.reply().startsWith("-OOM "));
     assertEquals("+PONG|", stalled.ask("PING"));
+  }
+
+  /** The sender pauses by itself, because what the kernel drops differs from run to run. */
+  @Test
+  @Tag("long")
+  void aSenderWhoseReceiveBufferHasShrunkHasTimeToRetransmit() throws Exception {
+    String request = exists(1, 11_000_000);
+    RespSocket sender = stallWithAShrunkBuffer(request);
+    RespSocket waiting = client();
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      Future<String> waitingReply = thread.submit(() -> exchange(waiting, request));
+      Thread.sleep(4000);
+
+      assertEquals(":0|", exchange(sender, request.substring(200_000)));
+      assertEquals(":0|", waitingReply.get());
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aSenderThatNeverRetransmitsLosesItsMemoryBeforeAWaitingOneGivesUp() throws Exception {
+    String request = exists(1, 11_000_000);
+    RespSocket stalled = stallWithAShrunkBuffer(request);
+
+    assertEquals(":0|", exchange(client(), request));
+    assertTrue(exchange(stalled, request.substring(200_000)).startsWith("-OOM "));
+  }
+
+  private RespSocket stallWithAShrunkBuffer(String request) throws Exception {
+    RespSocket sender = client();
+    assertEquals(":0|", exchange(sender, request));
+    // Once it has rested, new clients take the large receive buffers.
+    Thread.sleep(2100);
+    for (int i = 0; i < 8; i++) {
+      assertEquals("+PONG|", client().ask("PING"));
+    }
+    sender.send(request.substring(0, 200_000));
+    Eventually.holds("granted", () -> usedBytes() > 11_000_000);
+    return sender;
+  }
+
+  private static String exchange(RespSocket client, String request) throws IOException {
+    client.send(request);
+    return client.reply();
   }
 
   @Test
