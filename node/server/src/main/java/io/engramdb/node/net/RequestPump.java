@@ -197,7 +197,8 @@ final class RequestPump {
 
   /** See {@link RequestInput#skipIfOverdue}. */
   void skipIfOverdue(RequestHandler session, long elapsedMs, boolean mayDropData) {
-    if (needsBytes() && input.skipIfOverdue(elapsedMs, mayDropData) instanceof Overdue overdue) {
+    Overdue overdue = needsBytes() ? input.skipIfOverdue(elapsedMs, mayDropData) : null;
+    if (overdue != null) {
       LOG.warn("a request of client {} gets -OOM: {}", session.state().address, overdue.reason);
       connection.resume();
     }

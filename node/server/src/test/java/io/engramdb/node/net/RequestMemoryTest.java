@@ -1,6 +1,7 @@
 package io.engramdb.node.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.MemoryBudget;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +89,10 @@ class RequestMemoryTest {
 
   @Test
   void aStalledSenderLosesItsMemoryToAWaitingOne() throws Exception {
+    assertANewSenderThatStallsIsSkipped();
+  }
+
+  private void assertANewSenderThatStallsIsSkipped() throws Exception {
     String request = exists(1, 11_000_000);
     RespSocket stalled = client();
     stalled.send(request.substring(0, 200_000));
@@ -107,7 +114,7 @@ class RequestMemoryTest {
     RespSocket waiting = client();
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
       Future<String> waitingReply = thread.submit(() -> exchange(waiting, request));
-      Thread.sleep(4000);
+      assertThrows(TimeoutException.class, () -> waitingReply.get(4, TimeUnit.SECONDS));
 
       assertEquals(":0|", exchange(sender, request.substring(200_000)));
       assertEquals(":0|", waitingReply.get());
@@ -127,8 +134,9 @@ class RequestMemoryTest {
   private RespSocket stallWithAShrunkBuffer(String request) throws Exception {
     RespSocket sender = client();
     assertEquals(":0|", exchange(sender, request));
-    // Once it has rested, new clients take the large receive buffers.
-    Thread.sleep(2100);
+    // This takes as long as a socket keeps its large buffer, so the new clients take that away.
+    assertANewSenderThatStallsIsSkipped();
+    Eventually.holds("released", () -> usedBytes() < 1_000_000);
     for (int i = 0; i < 8; i++) {
       assertEquals("+PONG|", client().ask("PING"));
     }
