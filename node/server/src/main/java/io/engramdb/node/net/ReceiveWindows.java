@@ -133,15 +133,17 @@ final class ReceiveWindows {
       boolean full = now - sampleStartNanos <= SAMPLE_ROUND_TRIPS * socket.roundTripNanos();
       sampledBytes = 0;
       sampleStartNanos = now;
-      mayHaveGrown |= large.contains(this);
-      if (!full) {
-        return;
+      if (full) {
+        keptUntilNanos = now + TENURE_NANOS;
+        requestLargeBuffer();
       }
-      keptUntilNanos = now + TENURE_NANOS;
+      mayHaveGrown |= large.contains(this);
+    }
+
+    private void requestLargeBuffer() {
       long limit = Math.clamp(budgetBytes.getAsLong() / LARGE_BYTES, MIN_LARGE, MAX_LARGE);
       if (!large.contains(this) && makeRoom(limit)) {
         large.add(this);
-        mayHaveGrown = true;
         socket.releaseBuffer();
       }
     }

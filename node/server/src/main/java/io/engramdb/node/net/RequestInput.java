@@ -75,8 +75,13 @@ final class RequestInput {
 
   private long wantedBytes;
   private long waitedMs;
+
+  /** How long the waiting request has held memory that the oldest one needs. */
+  private long obstructedMs;
+
+  /** How long the sender has held memory without making progress. */
   private long stalledMs;
-  private boolean wasWaiting;
+
   private long recentBytes;
 
   /**
@@ -247,6 +252,7 @@ final class RequestInput {
   void requestEnded() {
     budget.dequeue(ticket);
     waitedMs = 0;
+    obstructedMs = 0;
     stalledMs = 0;
   }
 
@@ -258,33 +264,40 @@ final class RequestInput {
    * @return why the request was skipped, or null if it was not
    */
   @Nullable Overdue skipIfOverdue(long elapsedMs, boolean mayDropData) {
-    if (wasWaiting != isWaiting()) {
-      // The sender's stalls and the server's have separate limits.
-      wasWaiting = isWaiting();
-      stalledMs = 0;
-    }
     if (isWaiting()) {
-      if (budget.hasAdvanced(ticket)) {
-        waitedMs = 0;
-        stalledMs = 0;
-      }
-      waitedMs += elapsedMs;
-      stalledMs = budget.obstructsOldest(ticket) ? stalledMs + elapsedMs : 0;
-      boolean shrunk = waitedMs > elapsedMs && budget.makeRoomFor(ticket, wantedBytes);
-      if (waitedMs > STALL_MS && !shrunk) {
-        budget.reclaimFor(ticket, wantedBytes);
-      }
-    } else if (recentBytes >= PROGRESS_BYTES) {
-      recentBytes = 0;
-      stalledMs = 0;
-    } else if (own.length > smallLimit() || ticket.grantedBytes() > 0) {
-      stalledMs += elapsedMs;
+      countWait(elapsedMs);
+    } else {
+      countStall(elapsedMs);
     }
     Overdue overdue = overdue(mayDropData);
     if (overdue != null) {
       skip();
     }
     return overdue;
+  }
+
+  private void countWait(long elapsedMs) {
+    stalledMs = 0;
+    if (budget.hasAdvanced(ticket)) {
+      waitedMs = 0;
+      obstructedMs = 0;
+    }
+    waitedMs += elapsedMs;
+    obstructedMs = budget.obstructsOldest(ticket) ? obstructedMs + elapsedMs : 0;
+    boolean shrunk = waitedMs > elapsedMs && budget.makeRoomFor(ticket, wantedBytes);
+    if (waitedMs > STALL_MS && !shrunk) {
+      budget.reclaimFor(ticket, wantedBytes);
+    }
+  }
+
+  private void countStall(long elapsedMs) {
+    obstructedMs = 0;
+    if (recentBytes >= PROGRESS_BYTES) {
+      recentBytes = 0;
+      stalledMs = 0;
+    } else if (own.length > smallLimit() || ticket.grantedBytes() > 0) {
+      stalledMs += elapsedMs;
+    }
   }
 
   private @Nullable Overdue overdue(boolean mayDropData) {
@@ -295,7 +308,7 @@ final class RequestInput {
     if (waitedMs > MAX_WAIT_MS) {
       return Overdue.WAITED;
     }
-    return stalledMs > STALL_MS ? Overdue.OBSTRUCTED : null;
+    return obstructedMs > STALL_MS ? Overdue.OBSTRUCTED : null;
   }
 
   /** Brings what is left over into the connection's own array; the loop's one is free again. */
