@@ -172,7 +172,8 @@ class ExternalClientsTest {
     try {
       version = Command.run(EXIT_LIMIT, "node", "--version").orFail().out().strip();
     } catch (AssertionError missing) {
-      throw new AssertionError("missing on this machine: nodejs 26 or newer and npm", missing);
+      throw new AssertionError(
+          "missing on this machine: nodejs " + LEAST_NODE_VERSION + " or newer and npm", missing);
     }
     if (Integer.parseInt(version.substring(1).split("\\.")[0]) < LEAST_NODE_VERSION) {
       throw new AssertionError(

@@ -119,7 +119,8 @@ class CacheChurnScenario {
         Await.passes(half);
         load.stop();
       } catch (AssertionError e) {
-        throw new AssertionError("the primary's log ends with:\n" + cluster.logTail(primary), e);
+        throw new AssertionError(
+            e.getMessage() + "\nThe primary's log ends with:\n" + cluster.logTail(primary), e);
       }
       NodeInfo info = NodeInfo.of(admin);
       System.out.printf(
