@@ -71,7 +71,9 @@ class SharedProcessScenario {
   }
 
   private static long idleResidentBytes(int shards) {
-    try (Cluster cluster = Cluster.start(shared(shards, "256m"))) {
+    // On two CPUs, 36 starting members wait longer for their turn than the default timeout.
+    ClusterOptions options = shared(shards, "256m").with("--election-timeout-ms", "1000");
+    try (Cluster cluster = Cluster.start(options)) {
       Await.passes(IDLE);
       long bytes =
           cluster.dataPorts().stream()
