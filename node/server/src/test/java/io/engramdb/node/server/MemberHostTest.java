@@ -52,6 +52,15 @@ class MemberHostTest {
   void removeAll() throws IOException {
     list();
     ports.keySet().forEach(name -> await("removal", () -> status(name).isEmpty()));
+    // Ratis's worker closes a failed log itself. It waits 3 s for its own end and then warns, which
+    // would reach the log of a later test.
+    ports.keySet().forEach(name -> await("the log's threads end", () -> !hasRatisThread(name)));
+  }
+
+  private static boolean hasRatisThread(String name) {
+    String prefix = name + "@group-" + name.toUpperCase(Locale.ROOT).repeat(12);
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(thread -> thread.getName().startsWith(prefix));
   }
 
   @Test
