@@ -70,7 +70,22 @@ class RequestInputTest {
     assertEquals(Overdue.STALLED, younger.input.skipIfOverdue(1, false));
   }
 
-  /** Sends a request with two long keys, each of which needs a grant. */
+  @Test
+  void anObstructionCountsFromZeroAfterTheRequestHasResumed() {
+    assertFalse(younger.send(KEY_BYTES));
+    assertNull(younger.input.skipIfOverdue(1500, false));
+    long scarceBytes = replyBytes;
+    replyBytes = 0;
+    assertTrue(younger.send(1));
+    assertNull(younger.input.skipIfOverdue(0, false));
+    replyBytes = scarceBytes;
+    assertFalse(younger.send(KEY_BYTES + PART_BYTES));
+
+    assertNull(younger.input.skipIfOverdue(2000, false));
+    assertEquals(Overdue.OBSTRUCTED, younger.input.skipIfOverdue(1, false));
+  }
+
+  /** Sends a request with three long keys, each of which needs a grant. */
   private final class Sender {
     private final RespRequestDecoder decoder = new RespRequestDecoder();
     private final RequestInput input = new RequestInput(decoder, scratch, budget, () -> {});
@@ -78,7 +93,7 @@ class RequestInputTest {
 
     Sender() {
       String key = "$" + KEY_BYTES + "\r\n" + "k".repeat(KEY_BYTES) + "\r\n";
-      request = Unpooled.copiedBuffer("*3\r\n$6\r\nEXISTS\r\n" + key + key, US_ASCII);
+      request = Unpooled.copiedBuffer("*4\r\n$6\r\nEXISTS\r\n" + key.repeat(3), US_ASCII);
     }
 
     /** Returns false if the request waits for memory. */
