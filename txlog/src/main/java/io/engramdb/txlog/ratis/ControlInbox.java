@@ -121,7 +121,10 @@ final class ControlInbox implements FrameListener, AutoCloseable {
               ? () -> report(from, callId)
               : () -> serve(from, type, callId, body));
     } catch (RejectedExecutionException e) {
-      from.closeAsBroken("more than " + MAX_WAITING + " requests wait");
+      from.closeAsBroken(
+          requests.isShutdown()
+              ? "this member is stopping"
+              : "more than " + MAX_WAITING + " requests wait");
     }
   }
 
