@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,8 +42,7 @@ final class SnapshotCommands implements CommandTarget {
   static void read(InputStream file, Path spoolDirectory, AtomicBoolean stop, Sink sink)
       throws IOException {
     DatabaseMap all = new DatabaseMap(null, false);
-    KeyWriter keys =
-        new KeyWriter(new SnapshotCommands(sink), all, InstantSource.system(), false, 0, stop);
+    KeyWriter keys = new KeyWriter(new SnapshotCommands(sink), all, 0, stop);
     keys.avoidPayloads();
     try (CommandSpool entries = new CommandSpool(spoolDirectory);
         CommandSpool claims = new CommandSpool(spoolDirectory)) {

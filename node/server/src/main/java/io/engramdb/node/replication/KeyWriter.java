@@ -15,7 +15,6 @@ import io.engramdb.snapshot.rdb.StreamProducers;
 import io.engramdb.snapshot.rdb.StreamState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,41 +37,14 @@ public final class KeyWriter implements RdbVisitor {
   /** Divides both limits for a stream whose RESTORE must fit into a message of a megabyte. */
   private static final int SMALL_PAYLOAD_DIVISOR = 8;
 
-  /**
-   * How long a key lives here at least while the commands since the snapshot are to follow: the
-   * source says when it expires, or that it lives on.
-   */
-  private static final long GRACE_MS = 600_000;
-
-  /** Keys whose time is put right at the end. */
-  private static final int MAX_POSTPONED = 1 << 16;
-
-  /** Bytes of their names. */
-  private static final long MAX_POSTPONED_BYTES = 8 << 20;
-
-  /**
-   * Only if its time is still the one that was made up, and in whatever database: the source may
-   * have exchanged them meanwhile. It begins in the key's own, and stops at one of another shard.
-   */
-  private static final byte[] SETTLE =
-      SourceLink.ascii(
-          "local function settle()"
-              + " if redis.call('PEXPIRETIME', KEYS[1]) == tonumber(ARGV[1]) then"
-              + " redis.call('PEXPIREAT', KEYS[1], ARGV[2]) end end"
-              + " local d, reply = 0"
-              + " repeat settle() d = d + 1 reply = redis.pcall('SELECT', d) until reply.err"
-              + " if not reply.err:find('^CROSSSLOT') and redis.pcall('SELECT', 0).ok then"
-              + " pcall(settle) end return 1");
-
   private final CommandTarget target;
   private final DatabaseMap databases;
-  private final InstantSource clock;
-  private final boolean follows;
   private final AtomicBoolean stop;
   private final long offset;
   private final KeyCommands pieces;
   private @Nullable DefinitionWriter definitions;
   private ModuleTypes moduleTypes = Features.installed().valueTypes();
+  private ExpiryChoice expiry = (_, _, expireAtMs) -> expireAtMs;
   private RdbVisitor largeStreams;
   private int streamVersion = RdbVersion.REDIS_7_0;
 
@@ -101,11 +73,11 @@ public final class KeyWriter implements RdbVisitor {
   private volatile long functions;
   private volatile long modules;
 
-  private final List<Postponed> postponed = new ArrayList<>();
-  private long postponedBytes;
-
-  /** A key that lives longer here than there, until {@link #settle}. */
-  private record Postponed(int database, byte[] name, long expireAtMs, long hereMs) {}
+  /** Chooses the expiry time that a key of the target's database gets instead of its own. */
+  @FunctionalInterface
+  public interface ExpiryChoice {
+    long choose(int database, byte[] name, long expireAtMs);
+  }
 
   private final class Pieces implements KeyCommands.Output {
     @Override
@@ -128,22 +100,12 @@ public final class KeyWriter implements RdbVisitor {
   /**
    * A writer.
    *
-   * @param follows every command since follows, so a key that has expired meanwhile may be made to
-   *     live on
    * @param offset of the source at the snapshot
    * @param stop ends it before the next key, or the next part of a divided value
    */
-  public KeyWriter(
-      CommandTarget target,
-      DatabaseMap databases,
-      InstantSource clock,
-      boolean follows,
-      long offset,
-      AtomicBoolean stop) {
+  public KeyWriter(CommandTarget target, DatabaseMap databases, long offset, AtomicBoolean stop) {
     this.target = target;
     this.databases = databases;
-    this.clock = clock;
-    this.follows = follows;
     this.offset = offset;
     this.stop = stop;
     this.pieces = new KeyCommands(new Pieces());
@@ -164,6 +126,11 @@ public final class KeyWriter implements RdbVisitor {
   /** Sends lists, sets, sorted sets and hashes as their own commands, however small they are. */
   public void avoidPayloads() {
     avoidsPayloads = true;
+  }
+
+  /** Applies the choice to every further key that has an expiry time. */
+  public void chooseExpiryWith(ExpiryChoice choice) {
+    expiry = choice;
   }
 
   /** Uses the dividers of these types instead of the installed ones. */
@@ -289,42 +256,13 @@ public final class KeyWriter implements RdbVisitor {
         skips = true;
         return false;
       }
-      expireAtMs = postponed(next.name(), expireAtMs);
+      expireAtMs = expiry.choose(database, next.name(), expireAtMs);
     }
     key =
         new RdbKey(next.database(), next.name(), expireAtMs)
             .withIdleSeconds(next.idleSeconds())
             .withFrequency(next.frequency());
     return true;
-  }
-
-  private long postponed(byte[] name, long expireAtMs) {
-    long hereMs = clock.millis() + GRACE_MS;
-    boolean room = postponed.size() < MAX_POSTPONED && postponedBytes < MAX_POSTPONED_BYTES;
-    if (!follows || expireAtMs >= hereMs || !room) {
-      return expireAtMs;
-    }
-    postponed.add(new Postponed(database, name, expireAtMs, hereMs));
-    postponedBytes += name.length;
-    return hereMs;
-  }
-
-  /** Gives keys back the times of which the source has said nothing since. */
-  public void settle() throws IOException {
-    for (Postponed each : postponed) {
-      target.sendOfKey(
-          each.name,
-          false,
-          each.database,
-          target.sentOffset(),
-          SourceLink.ascii("EVAL"),
-          SETTLE,
-          SourceLink.ascii("1"),
-          each.name,
-          SourceLink.ascii("" + each.hereMs),
-          SourceLink.ascii("" + each.expireAtMs));
-    }
-    postponed.clear();
   }
 
   private int divisor() {

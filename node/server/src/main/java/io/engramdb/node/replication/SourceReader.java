@@ -206,7 +206,7 @@ final class SourceReader implements Runnable {
     snapshotBytes = Math.max(0, connected.snapshotBytes());
     target.beginSnapshot();
     try {
-      KeyWriter keys = new KeyWriter(target, ALL_DATABASES, clock, false, -1, ended);
+      KeyWriter keys = new KeyWriter(target, ALL_DATABASES, -1, ended);
       RdbReader reader = RdbReader.of(connected.snapshot(), RdbLimits.DEFAULT, ModulePolicy.FAIL);
       loading = reader;
       keys.importDefinitions(reader, this::warn);

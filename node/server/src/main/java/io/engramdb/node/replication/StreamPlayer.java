@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class StreamPlayer {
   private final CommandTarget target;
   private final DatabaseMap databases;
   private Translation translation = (_, _) -> List.of();
+  private Function<Command, List<Command>> lastStep = List::of;
 
   /** The source's database for what comes next. */
   private long selected;
@@ -104,6 +106,15 @@ public final class StreamPlayer {
     return this;
   }
 
+  /**
+   * Replaces each command just before it is sent. Unlike a translation, the step sees a command
+   * only once, even if a lost connection makes the source repeat its transaction.
+   */
+  public StreamPlayer beforeSending(Function<Command, List<Command>> step) {
+    lastStep = step;
+    return this;
+  }
+
   /** Where the source would have to go on, if its connection were lost now. */
   public long position() {
     return position;
@@ -169,7 +180,9 @@ public final class StreamPlayer {
     }
     List<byte[][]> translated = translation.apply(command.database, command.words);
     if (translated.isEmpty() && !inTransaction) {
-      target.send(command.database, position, command.words);
+      for (Command each : lastStep.apply(command)) {
+        target.send(each.database, position, each.words);
+      }
       commands++;
       return;
     }
@@ -240,7 +253,9 @@ public final class StreamPlayer {
 
   private void sendTransaction() throws IOException {
     if (!transaction.isEmpty()) {
-      target.sendTransaction(transaction, position);
+      List<Command> sent = new ArrayList<>(transaction.size());
+      transaction.forEach(each -> sent.addAll(lastStep.apply(each)));
+      target.sendTransaction(sent, position);
       commands += transaction.size();
     }
   }

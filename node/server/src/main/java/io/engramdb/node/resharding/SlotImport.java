@@ -284,7 +284,7 @@ final class SlotImport implements Runnable {
       throws IOException {
     try (CommandSpool entries = new CommandSpool(mover.node().spoolDirectory());
         CommandSpool claims = new CommandSpool(mover.node().spoolDirectory())) {
-      KeyWriter keys = new KeyWriter(target, databases, clock, false, source.offset(), stop);
+      KeyWriter keys = new KeyWriter(target, databases, source.offset(), stop);
       keys.divideWith(mover.moduleTypes());
       keys.copyStreamsExactly(
           new LargeStreamWriter(entries, claims, words -> target.enqueue(keys.database(), words)));

@@ -40,7 +40,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -125,7 +124,7 @@ class LargeModuleValueTest {
 
   private KeyWriter keyWriter(ValueDivider.Sink sink) {
     DatabaseMap all = new DatabaseMap(null, false);
-    KeyWriter keys = new KeyWriter(new Target(sink), all, InstantSource.system(), false, 0, stop);
+    KeyWriter keys = new KeyWriter(new Target(sink), all, 0, stop);
     keys.divideWith(TYPES);
     return keys;
   }

@@ -25,7 +25,7 @@ final class ImportText {
     add(text, result.moduleCommands(), "commands of modules left out");
     add(text, result.pendingLeftOut(), "pending entries of deleted stream entries left out");
     add(text, result.commands(), scanned ? "later changes" : "later commands");
-    add(text, result.missedTimes(), "times to live changed of keys that had expired here already");
+    add(text, result.missedTimes(), "changes of a time to live found no key or field");
     if (result.writersStoppedMs() > 0) {
       double seconds = (double) result.writersStoppedMs() / MS_PER_SECOND;
       text.append(String.format(Locale.ROOT, ", writers stopped for %.1f s", seconds));

@@ -242,7 +242,7 @@ final class ImportTarget implements CommandTarget {
     }
   }
 
-  /** Changes of times to live that found no key. */
+  /** Changes of times to live that found no key or field. */
   long missedTimes() {
     return shards.stream().mapToLong(TargetShard::missedTimes).sum();
   }

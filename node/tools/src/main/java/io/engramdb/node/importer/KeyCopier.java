@@ -5,7 +5,6 @@ import io.engramdb.node.importer.ValueReader.Outcome;
 import io.engramdb.node.replication.KeyWriter;
 import io.engramdb.snapshot.rdb.DumpPayload;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,8 +39,8 @@ final class KeyCopier implements AutoCloseable {
     this.target = target;
     source = sides.sourcePrimaries();
     reader = new ValueReader(source, job.options().skipModules());
-    whole = new KeyWriter(target, sides.databases(), InstantSource.system(), false, 0, job.stop());
-    paged = new KeyWriter(target, sides.databases(), InstantSource.system(), false, 0, job.stop());
+    whole = new KeyWriter(target, sides.databases(), 0, job.stop());
+    paged = new KeyWriter(target, sides.databases(), 0, job.stop());
     // Unlike RESTORE, commands accept an element that a scan has returned twice.
     paged.avoidPayloads();
   }

@@ -87,6 +87,7 @@ final class LiveImport implements AutoCloseable {
   private volatile String replicationId = "";
   private volatile ServerAddress address;
   private final SourceQuestions questions = new SourceQuestions();
+  private final PostponedExpiries expiries = new PostponedExpiries(InstantSource.system());
   private @Nullable KeyWriter writer;
   private @Nullable StreamPlayer player;
   private @Nullable ModuleFilter moduleFilter;
@@ -183,7 +184,7 @@ final class LiveImport implements AutoCloseable {
       if (until != Until.SNAPSHOT && !follow() && until != Until.TOLD) {
         return;
       }
-      Objects.requireNonNull(writer).settle();
+      expiries.restore(target);
       target.drain();
       if (until == Until.CUT_OVER) {
         // Looks once more whether it is still the source.
@@ -235,9 +236,10 @@ final class LiveImport implements AutoCloseable {
     phase = Phase.SNAPSHOT;
     target.begin();
     job.copyHasBegun();
-    boolean follows = until != Until.SNAPSHOT;
-    KeyWriter keys =
-        new KeyWriter(target, databases, InstantSource.system(), follows, source.offset(), stop);
+    KeyWriter keys = new KeyWriter(target, databases, source.offset(), stop);
+    if (until != Until.SNAPSHOT) {
+      keys.chooseExpiryWith(expiries::postpone);
+    }
     writer = keys;
     progress.snapshot(source.snapshotBytes(), questions.keys(databases));
     RdbReader reader =
@@ -254,6 +256,7 @@ final class LiveImport implements AutoCloseable {
     SourceDialect dialect = new SourceDialect(this::source, job::warn);
     player =
         new StreamPlayer(moduleFilter, databases, source.offset(), keys.streamDatabase())
+            .beforeSending(expiries::follow)
             .translating(
                 (database, words) -> {
                   List<byte[][]> replaced = inspection.apply(database, words);

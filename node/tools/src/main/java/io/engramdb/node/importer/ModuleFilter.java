@@ -110,7 +110,8 @@ final class ModuleFilter implements CommandTarget {
     return List.of(command);
   }
 
-  private static int destinationDatabase(Command command) {
+  /** Where a RENAME or COPY puts its key. */
+  static int destinationDatabase(Command command) {
     byte[][] words = command.words();
     int database = command.database();
     for (int i = 3; i + 1 < words.length; i++) {

@@ -39,7 +39,9 @@ final class TargetShard implements AutoCloseable {
   static final int SILENCE_MS = 120_000;
 
   private static final Set<String> TIME_CHANGES =
-      Set.of("EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "PERSIST");
+      Set.of("EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "PERSIST", "HPEXPIREAT", "HPERSIST");
+
+  private static final Long NO_SUCH_FIELD = -2L;
 
   private static final byte[][] MULTI = {SourceLink.ascii("MULTI")};
   private static final byte[][] EXEC = {SourceLink.ascii("EXEC")};
@@ -161,9 +163,17 @@ final class TargetShard implements AutoCloseable {
     send(new Pending(EXEC, size(EXEC), offset, false, null, key));
   }
 
-  /** Whether it answers 0 for a key that is not there. */
   private static boolean changesTime(byte[][] words) {
     return TIME_CHANGES.contains(SourceLink.name(words));
+  }
+
+  /** Counts the keys or fields that a change of times to live did not find. */
+  private void countMissed(@Nullable Object reply) {
+    if (reply instanceof List<?> fields) {
+      missedTimes.addAndGet(fields.stream().filter(NO_SUCH_FIELD::equals).count());
+    } else if (Long.valueOf(0).equals(reply)) {
+      missedTimes.incrementAndGet();
+    }
   }
 
   /** Sends a command that answers an empty array if it could not do it. */
@@ -261,7 +271,9 @@ final class TargetShard implements AutoCloseable {
     return leftOut.get();
   }
 
-  /** Changes of times to live that found no key: it had expired here, and lived on there. */
+  /**
+   * Changes of times to live that found no key or field: it had expired here, and lived on there.
+   */
   long missedTimes() {
     return missedTimes.get();
   }
@@ -325,8 +337,8 @@ final class TargetShard implements AutoCloseable {
     if (reply instanceof RespClient.ErrorReply error && isFatal(error)) {
       throw refused(command, error);
     }
-    if (Long.valueOf(0).equals(reply) && changesTime(command.words)) {
-      missedTimes.incrementAndGet();
+    if ((reply instanceof List || Long.valueOf(0).equals(reply)) && changesTime(command.words)) {
+      countMissed(reply);
     }
     if (reply instanceof List<?> list) {
       if (command.partOf != null && Long.valueOf(0).equals(list.getFirst())) {
@@ -343,8 +355,8 @@ final class TargetShard implements AutoCloseable {
         if (each instanceof RespClient.ErrorReply error && isFatal(error)) {
           throw refused(command, error);
         }
-        if (timesAt != null && timesAt.get(i) && Long.valueOf(0).equals(each)) {
-          missedTimes.incrementAndGet();
+        if (timesAt != null && timesAt.get(i)) {
+          countMissed(each);
         }
       }
       if (list.isEmpty() && command.mayLeaveOut) {

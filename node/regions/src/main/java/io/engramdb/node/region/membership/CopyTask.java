@@ -16,7 +16,6 @@ import io.engramdb.snapshot.rdb.ModulePolicy;
 import io.engramdb.snapshot.rdb.RdbLimits;
 import io.engramdb.snapshot.rdb.RdbReader;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,14 +56,7 @@ record CopyTask(CopyTarget target, PeerDialer dialer, Region own, Region source,
   private void load(RemoteExport export) throws IOException {
     try (CommandSpool entries = new CommandSpool(target.directory());
         CommandSpool claims = new CommandSpool(target.directory())) {
-      KeyWriter keys =
-          new KeyWriter(
-              target,
-              new DatabaseMap(null, false),
-              InstantSource.system(),
-              false,
-              0,
-              new AtomicBoolean());
+      KeyWriter keys = new KeyWriter(target, new DatabaseMap(null, false), 0, new AtomicBoolean());
       keys.copyStreamsExactly(
           new LargeStreamWriter(entries, claims, words -> target.send(keys.database(), 0, words)));
       // Expired keys are copied too, because an earlier extension may still arrive.
