@@ -40,15 +40,23 @@ final class Load {
     APPEND(Route.DIRECT),
     /** Large values that cause new segments, snapshots and compaction. Digests check them. */
     BALLAST(Route.DIRECT),
+    /** Adds ballast during a burst, which one client's round trips would limit on busy CPUs. */
+    BURST(Route.DIRECT, 3),
     /** Writes of every type, which the {@link ChangeReader} copies. */
     MIXED(Route.DIRECT),
     REPLICA_READ(Route.REPLICA),
     ENDPOINT_MIX(Route.ENDPOINT);
 
     private final Route route;
+    private final int clientsPerNode;
 
     Job(Route route) {
+      this(route, 1);
+    }
+
+    Job(Route route, int clientsPerNode) {
       this.route = route;
+      this.clientsPerNode = clientsPerNode;
     }
   }
 
@@ -71,12 +79,10 @@ final class Load {
     this.round = round;
     for (Host host : testbed.hosts()) {
       for (Job job : Job.values()) {
-        clients.add(
-            new Client(
-                clients.size(),
-                job,
-                new PinnedClient(testbed, host, job.route),
-                new Random(random.nextLong())));
+        for (int i = 0; i < job.clientsPerNode; i++) {
+          PinnedClient connection = new PinnedClient(testbed, host, job.route);
+          clients.add(new Client(clients.size(), job, connection, new Random(random.nextLong())));
+        }
       }
     }
     worker = Worker.start("load", clients.size(), index -> step(clients.get(index)));
@@ -164,10 +170,11 @@ final class Load {
         testbed.pause(ENDPOINT_PACE);
       }
       case APPEND -> append(client);
-      case BALLAST -> writeBallast(client);
+      case BALLAST, BURST -> writeBallast(client);
       case MIXED -> client.connection().call(ChangeReader.WRITES.next(client.random()));
     }
-    testbed.pause(client.job() == Job.BALLAST && !isBursting() ? BALLAST_PACE : PACE);
+    boolean writesBallast = client.job() == Job.BALLAST || client.job() == Job.BURST;
+    testbed.pause(writesBallast && !isBursting() ? BALLAST_PACE : PACE);
   }
 
   private void read(Client client, String key) {
@@ -213,7 +220,7 @@ final class Load {
   }
 
   private void writeBallast(Client client) {
-    if (!isOnPrimary(client)) {
+    if (!isOnPrimary(client) || (client.job() == Job.BURST && !isBursting())) {
       return;
     }
     Random random = client.random();
