@@ -12,8 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +35,8 @@ class ImportExpiryTest {
     String program = System.getenv("REDIS8_SERVER");
     assumeTrue(program != null, "REDIS8_SERVER does not name a Redis 8");
     source = StockRedis.start(program, directory, "--repl-diskless-sync-delay", "0");
-    node = new LoneNode(Files.createDirectory(directory.resolve("n")), "--cluster-enabled", "no");
+    Path own = Files.createDirectory(directory.resolve("node"));
+    node = new LoneNode(own, "--cluster-enabled", "no", "--enable-debug-command", "yes");
     target = new TextClient(node.port);
   }
 
@@ -121,9 +120,7 @@ class ImportExpiryTest {
 
   private String end(ImportProcess work) throws Exception {
     run("CONFIG SET repl-ping-replica-period 3600");
-    String info = source.call("INFO", "replication");
-    String offset = info.replaceFirst("(?s).*master_repl_offset:(\\d+).*", "$1");
-    work.awaitLine("offset " + offset + ", lag 0 bytes");
+    work.awaitLine("offset " + LiveImportTest.offset(source) + ", lag 0 bytes");
     work.tellToEnd();
     return work.done();
   }
@@ -131,21 +128,8 @@ class ImportExpiryTest {
   private void assertSameTimesAfter(ImportProcess work) throws Exception {
     String result = end(work);
     try (TextClient theirs = new TextClient(source.port())) {
-      assertEquals(times(theirs), times(target));
+      SameContent.check(theirs, target, DATABASES, "after the import");
     }
     assertFalse(result.contains("found no key"), result);
-  }
-
-  private static Map<String, String> times(TextClient server) throws IOException {
-    Map<String, String> times = new TreeMap<>();
-    for (int database = 0; database < DATABASES; database++) {
-      server.call("SELECT", Integer.toString(database));
-      for (String key : server.call("KEYS", "*").split(" ", -1)) {
-        if (!key.isEmpty()) {
-          times.put(database + ":" + key, server.call("PEXPIRETIME", key));
-        }
-      }
-    }
-    return times;
   }
 }

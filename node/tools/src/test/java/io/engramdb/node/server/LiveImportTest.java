@@ -141,7 +141,7 @@ class LiveImportTest {
     }
   }
 
-  private static long offset(StockRedis redis) throws IOException {
+  static long offset(StockRedis redis) throws IOException {
     String info = redis.call("INFO", "replication");
     String digits = info.replaceFirst("(?s).*master_repl_offset:(\\d+).*", "$1");
     return Long.parseLong(digits);
