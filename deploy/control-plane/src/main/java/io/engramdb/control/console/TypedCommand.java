@@ -44,6 +44,7 @@ record TypedCommand(List<byte[]> words) {
           "client setinfo",
           "client capa",
           "client durability",
+          "client hold-expiry",
           "client no-touch",
           "client no-evict");
 

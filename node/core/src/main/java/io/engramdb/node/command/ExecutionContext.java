@@ -128,6 +128,13 @@ public interface ExecutionContext extends ScriptContext {
     return replaying();
   }
 
+  /** Whether a command that sets this expiry time must delete its key or field instead. */
+  default boolean expiresAtOnce(long expireAtMs) {
+    return expireAtMs <= nowMs()
+        && !keepsExpired()
+        && (expireAtMs <= 0 || !keyspaces().expiryHolds().isHeldBy(client().id));
+  }
+
   /**
    * Gives the reply later: the handler writes nothing now, and the client's next commands wait. Not
    * possible inside a transaction or script, where {@link #mayDefer} is false.

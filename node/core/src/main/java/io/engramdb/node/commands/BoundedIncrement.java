@@ -240,8 +240,7 @@ final class BoundedIncrement {
       // From here on as if no time had been given.
       expiry.expireAtMs = SetOptions.NO_TIME;
     }
-    boolean isPast =
-        expiry.absoluteTime && expires() && expiry.expireAtMs <= cx.nowMs() && !cx.keepsExpired();
+    boolean isPast = expiry.absoluteTime && expires() && cx.expiresAtOnce(expiry.expireAtMs);
     if (isPast && entry != null) {
       EffectWords.delete(cx, args, 1);
       cx.db().remove(entry);

@@ -33,6 +33,7 @@ import io.engramdb.node.command.ReplyWriter;
 import io.engramdb.node.command.Restriction;
 import io.engramdb.node.command.Routing;
 import io.engramdb.node.command.Routing.Policy;
+import io.engramdb.node.engine.ExpiryHolds;
 import io.engramdb.node.pubsub.MessageHub;
 import io.engramdb.node.security.UserRegistry;
 import java.nio.charset.StandardCharsets;
@@ -60,6 +61,8 @@ public final class ClientCommands implements CommandFamily {
           "    The name that this connection has been given.",
           "GETREDIR",
           "    Number of the client that invalidations go to; 0: this one, -1: tracking is off.",
+          "HOLD-EXPIRY (ON|OFF)",
+          "    Keep expired keys for this connection, which replays another server's commands.",
           "ID",
           "    The number of this connection.",
           "INFO",
@@ -132,6 +135,11 @@ public final class ClientCommands implements CommandFamily {
     plain(table, "getname", "2.6.9", 2, ClientCommands::getName)
         .flags(CommandFlag.INFORMS)
         .add(KEYLESS, Routing.ANY_NODE);
+    // The endpoint could not keep a hold through a failover, or in a command across shards.
+    admin(table, "hold-expiry", "7.2.0", 3, ClientCommands::holdExpiry)
+        .requires(FeatureVersion.EXTENDED_TRANSACTIONS)
+        .flags(CommandFlag.NO_MULTI)
+        .add(KEYLESS, Routing.of(Policy.HIDDEN), Restriction.NONE);
     plain(table, "id", "5.0.0", 2, ClientCommands::id)
         .flags(CommandFlag.KEEPS_BEHAVIOR, CommandFlag.INFORMS)
         .add(KEYLESS, Routing.of(Policy.LISTEN));
@@ -204,6 +212,20 @@ public final class ClientCommands implements CommandFamily {
       reply.ok();
     } else {
       throw CommandError.SYNTAX;
+    }
+  }
+
+  /**
+   * {@code CLIENT HOLD-EXPIRY ON|OFF}; reply: OK, or for OFF whether nothing has expired since ON;
+   * no effects; O(1).
+   */
+  private static void holdExpiry(ExecutionContext context, Args args, ReplyWriter reply) {
+    ExpiryHolds holds = context.keyspaces().expiryHolds();
+    if (isOn(args, 2)) {
+      holds.begin(context.client().id);
+      reply.ok();
+    } else {
+      reply.integer(holds.end(context.client().id) ? 1 : 0);
     }
   }
 

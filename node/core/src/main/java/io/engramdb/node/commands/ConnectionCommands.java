@@ -363,6 +363,7 @@ public final class ConnectionCommands implements CommandFamily {
     client.asking = false;
     client.noTouch = false;
     client.noEvict = false;
+    context.keyspaces().expiryHolds().end(client.id);
     users.greet(client);
     reply.simple(RESET);
   }

@@ -184,7 +184,7 @@ final class DumpCommands implements CommandFamily {
       cx.db().remove(present);
     }
     // What a replica applies was decided by the primary's clock.
-    if (expireAtMs != Entry.NO_EXPIRY && expireAtMs <= cx.nowMs() && !cx.keepsExpired()) {
+    if (expireAtMs != Entry.NO_EXPIRY && cx.expiresAtOnce(expireAtMs)) {
       if (present != null) {
         EffectWords.delete(cx, args, 1);
       }

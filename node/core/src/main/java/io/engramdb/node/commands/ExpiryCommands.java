@@ -182,7 +182,7 @@ final class ExpiryCommands implements CommandFamily {
       return;
     }
     // What was not yet past when the primary executed it must not be judged again on replay.
-    if (expireAtMs <= cx.nowMs() && !cx.keepsExpired()) {
+    if (cx.expiresAtOnce(expireAtMs)) {
       EffectWords.delete(cx, args, 1);
       cx.db().remove(entry);
     } else {

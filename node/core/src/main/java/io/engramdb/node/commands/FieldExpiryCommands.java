@@ -170,7 +170,7 @@ final class FieldExpiryCommands implements CommandFamily {
 
   private static boolean isPast(ExecutionContext cx, long expireAtMs) {
     // What was not yet past when the primary executed it must not be judged again on replay.
-    return expireAtMs <= cx.nowMs() && !cx.keepsExpired();
+    return cx.expiresAtOnce(expireAtMs);
   }
 
   // --- effects
@@ -285,7 +285,7 @@ final class FieldExpiryCommands implements CommandFamily {
     for (int i = first; i < args.count(); i++) {
       long timeMs = hash == null ? HashValue.NO_FIELD : hash.expireAtMs(Typed.range(args, i));
       if (timeMs >= 0) {
-        long shownMs = relative ? timeMs - cx.nowMs() : timeMs;
+        long shownMs = relative ? Math.max(0, timeMs - cx.nowMs()) : timeMs;
         timeMs = seconds ? FieldTime.toSeconds(shownMs) : shownMs;
       }
       reply.integer(timeMs);

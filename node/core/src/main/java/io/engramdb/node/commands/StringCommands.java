@@ -607,7 +607,7 @@ final class StringCommands implements CommandFamily {
     options.resolveTime(cx, args, "getex");
     replyWith(string, reply);
     if (options.expireAtMs != SetOptions.NO_TIME) {
-      if (options.absoluteTime && options.expireAtMs <= cx.nowMs() && !cx.keepsExpired()) {
+      if (options.absoluteTime && cx.expiresAtOnce(options.expireAtMs)) {
         EffectWords.delete(cx, args, 1);
         cx.db().remove(entry);
       } else {

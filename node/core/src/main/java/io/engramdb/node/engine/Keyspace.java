@@ -365,6 +365,7 @@ public final class Keyspace {
     remove(entry);
     owner.changeCount = changesBefore;
     owner.stats().expiredKeys++;
+    owner.expiryHolds().noteExpiry();
   }
 
   /**
@@ -374,6 +375,7 @@ public final class Keyspace {
    * @return false if the hash is gone
    */
   private boolean expireFields(Entry entry, int limit) {
+    owner.expiryHolds().noteExpiry();
     long nowMs = owner.nowMs();
     // As with keys, it must not count as a change of the command that met them.
     long changesBefore = owner.changeCount;

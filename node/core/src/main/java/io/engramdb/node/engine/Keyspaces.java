@@ -38,6 +38,7 @@ public final class Keyspaces {
   private final StoredScripts scripts = new StoredScripts(this);
   private final ReplicationSource source = new ReplicationSource();
   private final ShardSlots slots = new ShardSlots();
+  private final ExpiryHolds expiryHolds = new ExpiryHolds(slots);
   private final CatalogTable catalog = new CatalogTable(this);
   private final ReplicatedStates states =
       new ReplicatedStates(this, users, scripts, source, slots, catalog);
@@ -307,6 +308,10 @@ public final class Keyspaces {
 
   public ExpiryMode expiryMode() {
     return expiryMode;
+  }
+
+  public ExpiryHolds expiryHolds() {
+    return expiryHolds;
   }
 
   boolean tracksAccess() {

@@ -47,7 +47,10 @@ final class ActiveExpiry {
   }
 
   private boolean mayRunInBackground() {
-    return shard.limits().backgroundExpiry && !shard.limits().backgroundPaused && mayRun();
+    return shard.limits().backgroundExpiry
+        && !shard.limits().backgroundPaused
+        && !shard.keyspaces().expiryHolds().isActive()
+        && mayRun();
   }
 
   private boolean mayRun() {

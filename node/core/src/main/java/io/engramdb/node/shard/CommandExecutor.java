@@ -28,6 +28,7 @@ import io.engramdb.node.command.SpanningReply;
 import io.engramdb.node.command.TransactionPort;
 import io.engramdb.node.command.TransactionState;
 import io.engramdb.node.engine.Entry;
+import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import java.util.HashMap;
 import java.util.List;
@@ -768,7 +769,11 @@ public final class CommandExecutor implements TransactionPort {
 
   private @Nullable CommandError invoke(
       CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
-    keyspaces.beginCommand(nowMs, stateCheck.expiryMode(spec), !client.noTouch || spec.isTouch());
+    ExpiryMode mode =
+        keyspaces.expiryHolds().isActive()
+            ? stateCheck.expiryModeDuringHolds(spec, client, context.recorder != null)
+            : stateCheck.expiryMode(spec);
+    keyspaces.beginCommand(nowMs, mode, !client.noTouch || spec.isTouch());
     return context.invoke(spec, args, reply);
   }
 

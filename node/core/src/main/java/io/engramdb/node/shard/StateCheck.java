@@ -8,6 +8,7 @@ import io.engramdb.node.command.CommandFlag;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.ScriptPort.Obstacle;
 import io.engramdb.node.command.SpanningPort;
+import io.engramdb.node.engine.ExpiryHolds;
 import io.engramdb.node.engine.ExpiryMode;
 import io.engramdb.node.engine.Keyspaces;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,8 @@ final class StateCheck {
 
   void enter(ShardState newState) {
     state = newState;
+    // Another primary may expire keys.
+    keyspaces.expiryHolds().endAll();
   }
 
   ShardLimits limits() {
@@ -146,6 +149,25 @@ final class StateCheck {
     boolean decides =
         state == ShardState.LEADING && !meetsOthers && (!followsSource() || writesBeside);
     return decides ? ExpiryMode.PRIMARY : ExpiryMode.REPLICA_READ;
+  }
+
+  /**
+   * As {@link #expiryMode}, while there are {@link ExpiryHolds}. They end where they cannot work,
+   * and when another client writes, whose keys must expire.
+   *
+   * @param recordsOperations whether a region's journal decides about expiry
+   */
+  ExpiryMode expiryModeDuringHolds(
+      CommandSpec spec, ClientState client, boolean recordsOperations) {
+    ExpiryHolds holds = keyspaces.expiryHolds();
+    ExpiryMode usual = expiryMode(spec);
+    boolean isHolder = holds.isHeldBy(client.id);
+    boolean writesBeside = !isHolder && spec.isWrite() && !spec.keys().isEmpty();
+    if (usual != ExpiryMode.PRIMARY || followsSource() || recordsOperations || writesBeside) {
+      holds.endAll();
+      return usual;
+    }
+    return isHolder ? ExpiryMode.REPLAY : usual;
   }
 
   private @Nullable CommandError refuseAsReplica(CommandSpec spec, ClientState client) {

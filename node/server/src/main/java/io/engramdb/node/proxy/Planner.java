@@ -36,7 +36,10 @@ final class Planner {
   void plan(Operation operation) {
     CommandSpec spec = operation.spec;
     if (operation.policy == Policy.HIDDEN) {
-      throw CommandError.err("unknown command '" + operation.args.briefToZero(0) + "'");
+      CommandSpec container = spec == null ? null : spec.container();
+      throw container != null && container.routing().policy() != Policy.HIDDEN
+          ? CommandError.err("unknown subcommand '" + operation.args.briefToZero(1) + "'")
+          : CommandError.err("unknown command '" + operation.args.briefToZero(0) + "'");
     }
     operation.repeatable = Policies.isRepeatable(spec);
     // SELECT is a barrier, so the mirror is up to date.

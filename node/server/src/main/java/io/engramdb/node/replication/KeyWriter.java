@@ -65,6 +65,9 @@ public final class KeyWriter implements RdbVisitor {
   /** When the source began its snapshot, by its own clock; 0 if it does not say. */
   private long snapshotMs;
 
+  private boolean omitsExpired;
+  private long earliestExpiryMs = Long.MAX_VALUE;
+
   private long streamDatabase;
 
   private volatile long keys;
@@ -131,6 +134,19 @@ public final class KeyWriter implements RdbVisitor {
   /** Applies the choice to every further key that has an expiry time. */
   public void chooseExpiryWith(ExpiryChoice choice) {
     expiry = choice;
+  }
+
+  /**
+   * Leaves out the keys that had expired when the snapshot was written. Not if commands follow: the
+   * source may have extended a key's life between its fork and that moment, or may be a replica.
+   */
+  public void omitExpired() {
+    omitsExpired = true;
+  }
+
+  /** Of the keys and hash fields that were sent; {@link Long#MAX_VALUE} if none expires. */
+  public long earliestExpiryMs() {
+    return earliestExpiryMs;
   }
 
   /** Uses the dividers of these types instead of the installed ones. */
@@ -251,12 +267,13 @@ public final class KeyWriter implements RdbVisitor {
     database = databases.target(next.database());
     long expireAtMs = next.expireAtMs();
     if (expireAtMs != RdbKey.NO_EXPIRY) {
-      if (expireAtMs <= snapshotMs) {
+      if (expireAtMs <= (omitsExpired ? snapshotMs : 0)) {
         expired++;
         skips = true;
         return false;
       }
       expireAtMs = expiry.choose(database, next.name(), expireAtMs);
+      earliestExpiryMs = Math.min(earliestExpiryMs, expireAtMs);
     }
     key =
         new RdbKey(next.database(), next.name(), expireAtMs)
@@ -435,6 +452,7 @@ public final class KeyWriter implements RdbVisitor {
   public void field(byte[] field, byte[] value, long expireAtMs) throws IOException {
     if (expireAtMs != RdbKey.NO_EXPIRY) {
       version = RdbVersion.REDIS_7_4;
+      earliestExpiryMs = skips ? earliestExpiryMs : Math.min(earliestExpiryMs, expireAtMs);
     }
     event(field.length + value.length, to -> to.field(field, value, expireAtMs));
   }

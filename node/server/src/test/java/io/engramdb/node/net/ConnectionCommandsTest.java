@@ -447,6 +447,8 @@ class ConnectionCommandsTest {
         "client|capa -3 noscript loading stale allow_busy @slow @connection",
         "client|maint_notifications -3 noscript loading stale no_multi allow_busy @slow"
             + " @connection",
+        "client|hold-expiry 3 admin noscript loading stale no_multi @admin @slow @dangerous"
+            + " @connection",
         "client|consistency -2 noscript loading stale no_multi @slow @connection",
         "client|durability -2 noscript loading stale no_multi @slow @connection");
   }

@@ -63,6 +63,24 @@ final class ImportTarget implements CommandTarget {
     return new ImportTarget(topology.isCluster(), shards, bySlot);
   }
 
+  /** See {@link TargetShard#holdExpiry}. */
+  void holdExpiry() throws ImportException {
+    for (TargetShard shard : shards) {
+      shard.holdExpiry();
+    }
+  }
+
+  void endHold() throws IOException {
+    for (TargetShard shard : shards) {
+      shard.endHold(sentOffset);
+    }
+  }
+
+  /** See {@link TargetShard#holdsExpiry}. */
+  boolean holdsExpiry() {
+    return shards.stream().allMatch(TargetShard::holdsExpiry);
+  }
+
   /** From here on commands go ahead of their replies. */
   void begin() {
     Features.installed().all().forEach(each -> each.replicatedErrors().forEach(this::ignore));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Compares keys of the source and the target by content and expiry time. One thread. */
 final class KeyComparer implements AutoCloseable {
   /** How far clocks may differ. What expires within this time counts as absent. */
-  private static final long TOLERANCE_MS = 2000;
+  static final long TOLERANCE_MS = 2000;
 
   /** The version and the checksum of a payload. */
   private static final int FOOTER_BYTES = 10;

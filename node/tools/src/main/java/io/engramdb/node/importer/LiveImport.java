@@ -88,6 +88,7 @@ final class LiveImport implements AutoCloseable {
   private volatile ServerAddress address;
   private final SourceQuestions questions = new SourceQuestions();
   private final PostponedExpiries expiries = new PostponedExpiries(InstantSource.system());
+  private final EarliestExpiry earliestExpiry = new EarliestExpiry(InstantSource.system());
   private @Nullable KeyWriter writer;
   private @Nullable StreamPlayer player;
   private @Nullable ModuleFilter moduleFilter;
@@ -185,6 +186,7 @@ final class LiveImport implements AutoCloseable {
         return;
       }
       expiries.restore(target);
+      target.endHold();
       target.drain();
       if (until == Until.CUT_OVER) {
         // Looks once more whether it is still the source.
@@ -211,6 +213,11 @@ final class LiveImport implements AutoCloseable {
     return new CopyInterruptedException("the source " + address + ": " + cause.getMessage(), cause);
   }
 
+  /** After a successful {@link #run}: whether the target may have expired data of the source. */
+  boolean mayHaveExpired() {
+    return !target.holdsExpiry() && earliestExpiry.hasPassed();
+  }
+
   /** After a successful {@link #run}. */
   Counts counts() {
     KeyWriter keys = Objects.requireNonNull(writer);
@@ -234,10 +241,16 @@ final class LiveImport implements AutoCloseable {
     SourceLink source = Objects.requireNonNull(link);
     boolean skipModules = job.options().skipModules();
     phase = Phase.SNAPSHOT;
+    if (until != Until.SNAPSHOT) {
+      target.holdExpiry();
+    }
     target.begin();
     job.copyHasBegun();
     KeyWriter keys = new KeyWriter(target, databases, source.offset(), stop);
-    if (until != Until.SNAPSHOT) {
+    if (until == Until.SNAPSHOT) {
+      keys.omitExpired();
+    } else if (!target.holdsExpiry() || !job.ownsTarget()) {
+      // The target's other writers would end a hold.
       keys.chooseExpiryWith(expiries::postpone);
     }
     writer = keys;
@@ -252,6 +265,7 @@ final class LiveImport implements AutoCloseable {
     reader.acceptModules(Features.installed().valueTypes()::contains).read(keys);
     target.drain();
     source.endFullSync(reader.unconsumed());
+    earliestExpiry.add(keys.earliestExpiryMs());
     moduleFilter = new ModuleFilter(target, questions, skipModules, keys.modules());
     SourceDialect dialect = new SourceDialect(this::source, job::warn);
     player =
@@ -259,6 +273,7 @@ final class LiveImport implements AutoCloseable {
             .beforeSending(expiries::follow)
             .translating(
                 (database, words) -> {
+                  earliestExpiry.add(words);
                   List<byte[][]> replaced = inspection.apply(database, words);
                   return replaced.isEmpty() ? dialect.apply(database, words) : replaced;
                 });

@@ -82,8 +82,9 @@ final class PsyncImport {
         catchUp();
       }
       await(this::haveEnded);
+      boolean compared = checkExpiries();
       confirm();
-      return result();
+      return result(compared);
     } catch (ImportException e) {
       throw afterFailover(e);
     } finally {
@@ -256,6 +257,23 @@ final class PsyncImport {
     }
   }
 
+  /** Deals with a target that may have expired data too early. Returns whether it has compared. */
+  private boolean checkExpiries() throws IOException {
+    // Only a write can extend a life.
+    if (writes.get() == 0 || shards.stream().noneMatch(LiveImport::mayHaveExpired)) {
+      return false;
+    }
+    String risk = "short-lived keys or hash fields may have expired too early in the target";
+    ExpiryRepair repair = new ExpiryRepair(job, withCurrentPrimaries());
+    if (until != Until.CUT_OVER || !repair.mayReadSource()) {
+      job.warn(risk + "; check with --verify while the writers are stopped");
+      return false;
+    }
+    job.progress().say(risk + "; comparing all keys");
+    repair.run();
+    return true;
+  }
+
   private void confirm() throws IOException {
     copyFunctions();
     job.checkTarget();
@@ -279,7 +297,7 @@ final class PsyncImport {
     return failed;
   }
 
-  private ImportResult result() {
+  private ImportResult result(boolean compared) {
     List<LiveImport.Counts> all = shards.stream().map(LiveImport::counts).toList();
     return new ImportResult(
         job.state(),
@@ -297,7 +315,7 @@ final class PsyncImport {
         job.warnings(),
         ImportResult.PSYNC,
         shardCount,
-        false,
+        compared,
         job.writers().stoppedMs());
   }
 

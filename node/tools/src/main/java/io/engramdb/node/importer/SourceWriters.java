@@ -70,6 +70,12 @@ final class SourceWriters {
     return true;
   }
 
+  /** Extends a pause for as long as the import runs, unless half of it is over already. */
+  void renewFromNow() throws IOException {
+    check();
+    renews = true;
+  }
+
   private Object[] pauseCommand() {
     return new Object[] {"CLIENT", "PAUSE", pause.toMillis(), "WRITE"};
   }

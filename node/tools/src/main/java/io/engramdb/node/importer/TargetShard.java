@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,9 @@ final class TargetShard implements AutoCloseable {
 
   private static final byte[][] MULTI = {SourceLink.ascii("MULTI")};
   private static final byte[][] EXEC = {SourceLink.ascii("EXEC")};
+  private static final byte[][] END_HOLD = {
+    SourceLink.ascii("CLIENT"), SourceLink.ascii("HOLD-EXPIRY"), SourceLink.ascii("OFF")
+  };
   private static final int WAIT_MS = 100;
 
   private final ServerAddress address;
@@ -58,6 +62,7 @@ final class TargetShard implements AutoCloseable {
   private final Set<String> ignoredErrors = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
   private volatile boolean interrupted;
+  private volatile boolean holdsExpiry;
   private int database;
 
   /** Why a target in cluster mode has only database 0; null if it has the others too. */
@@ -101,12 +106,34 @@ final class TargetShard implements AutoCloseable {
     }
   }
 
-  private void offer(String... setting) throws IOException {
+  /** Returns false if the target has no such setting, or does not let this user choose. */
+  private boolean offer(String... setting) throws IOException {
     try {
       client.call(setting);
+      return true;
     } catch (RespClient.ErrorReply refused) {
-      // The target has no such setting, or does not let this user choose.
+      return false;
     }
+  }
+
+  /** Asks the target to keep expired keys until the source deletes them; before {@link #begin}. */
+  void holdExpiry() throws ImportException {
+    try {
+      holdsExpiry = offer("CLIENT", "HOLD-EXPIRY", "ON");
+    } catch (IOException e) {
+      throw lost(e);
+    }
+  }
+
+  void endHold(long offset) throws IOException {
+    if (holdsExpiry) {
+      send(new Pending(END_HOLD, size(END_HOLD), offset, false, null));
+    }
+  }
+
+  /** Whether the target has granted the hold and, once its end is answered, has expired nothing. */
+  boolean holdsExpiry() {
+    return holdsExpiry;
   }
 
   /**
@@ -336,6 +363,9 @@ final class TargetShard implements AutoCloseable {
   private void check(Pending command, @Nullable Object reply) throws ImportException {
     if (reply instanceof RespClient.ErrorReply error && isFatal(error)) {
       throw refused(command, error);
+    }
+    if (Arrays.equals(command.words, END_HOLD)) {
+      holdsExpiry = Long.valueOf(1).equals(reply);
     }
     if ((reply instanceof List || Long.valueOf(0).equals(reply)) && changesTime(command.words)) {
       countMissed(reply);

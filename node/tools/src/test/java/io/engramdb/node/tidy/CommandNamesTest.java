@@ -58,6 +58,7 @@ class CommandNamesTest {
           Map.entry("ImportTarget", "distributes a source's scripts, functions and messages"),
           Map.entry(
               "ModuleFilter", "drops a source's commands on keys that an import has left out"),
+          Map.entry("EarliestExpiry", "reads the expiry times that a source's commands set"),
           Map.entry("PostponedExpiries", "reads where a source's commands move or set an expiry"),
           Map.entry("TargetShard", "recognizes the replies of expiry commands on another server"));
 
