@@ -215,17 +215,16 @@ public final class ClientCommands implements CommandFamily {
     }
   }
 
-  /**
-   * {@code CLIENT HOLD-EXPIRY ON|OFF}; reply: OK, or for OFF whether nothing has expired since ON;
-   * no effects; O(1).
-   */
+  /** {@code CLIENT HOLD-EXPIRY ON|OFF}; reply: OK, or the hold's outcome; no effects; O(1). */
   private static void holdExpiry(ExecutionContext context, Args args, ReplyWriter reply) {
     ExpiryHolds holds = context.keyspaces().expiryHolds();
-    if (isOn(args, 2)) {
+    if (!isOn(args, 2)) {
+      reply.bulk(holds.end(context.client().id).word());
+    } else if (context.operations() != null) {
+      throw CommandError.err("an active-active region cannot hold expiry");
+    } else {
       holds.begin(context.client().id);
       reply.ok();
-    } else {
-      reply.integer(holds.end(context.client().id) ? 1 : 0);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.engramdb.node.engine;
 
+import io.engramdb.node.base.HoldOutcome;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -28,9 +29,12 @@ public final class ExpiryHolds {
     holders.putIfAbsent(clientId, baseline());
   }
 
-  /** Returns whether the client's hold has lasted until now, and nothing has expired during it. */
-  public boolean end(long clientId) {
-    return isActive() && baseline().equals(holders.remove(clientId));
+  public HoldOutcome end(long clientId) {
+    Baseline atBegin = holders.remove(clientId);
+    if (atBegin == null) {
+      return HoldOutcome.ENDED;
+    }
+    return atBegin.equals(baseline()) ? HoldOutcome.INTACT : HoldOutcome.BREACHED;
   }
 
   public void endAll() {

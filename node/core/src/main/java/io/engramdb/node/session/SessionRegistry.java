@@ -204,7 +204,7 @@ public final class SessionRegistry implements ClientDirectory {
 
   void remove(Session session) {
     byId.remove(session.state().id);
-    shard.keyspaces().expiryHolds().end(session.state().id);
+    shard.endExpiryHold(session.state());
     memory.count(session);
     limits.gone(session);
   }

@@ -461,6 +461,10 @@ public final class Shard {
     blocked.forget(client);
   }
 
+  public void endExpiryHold(ClientState client) {
+    keyspaces.expiryHolds().end(client.id);
+  }
+
   /** Makes matching commands wait until the next commit or {@link #resumeStalled}; null: none. */
   public void delayCommands(@Nullable Predicate<CommandSpec> condition) {
     delayed = condition;

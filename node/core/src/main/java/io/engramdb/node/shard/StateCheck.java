@@ -155,7 +155,7 @@ final class StateCheck {
    * As {@link #expiryMode}, while there are {@link ExpiryHolds}. They end where they cannot work,
    * and when another client writes, whose keys must expire.
    *
-   * @param recordsOperations whether a region's journal decides about expiry
+   * @param recordsOperations whether a {@link WriteRecorder} decides about expiry
    */
   ExpiryMode expiryModeDuringHolds(
       CommandSpec spec, ClientState client, boolean recordsOperations) {

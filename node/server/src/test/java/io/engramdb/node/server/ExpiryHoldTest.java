@@ -18,10 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ExpiryHoldTest {
   private static final String ON = "CLIENT HOLD-EXPIRY ON";
   private static final String OFF = "CLIENT HOLD-EXPIRY OFF";
+  private static final String INTACT = "$6|intact|";
+  private static final String BREACHED = "$8|breached|";
+  private static final String ENDED = "$5|ended|";
   private static final String FUTURE = "4102444800000";
 
   /** Several cycles of background expiry. */
-  private static final long CYCLES_MS = 500;
+  private static final long CYCLES_MS = 300;
 
   @TempDir Path root;
   private TestCluster cluster;
@@ -34,18 +37,19 @@ class ExpiryHoldTest {
   @Test
   void expiredDataLastForTheHolderAndReachTheReplicas() throws Exception {
     List<TestNode> shard = startReplicated();
-    RespSocket holder = TestCluster.awaitPrimary(shard).connect(ON);
+    TestNode primary = TestCluster.awaitPrimary(shard);
+    RespSocket holder = primary.connect(ON);
     expect(holder, "SET string 1 PXAT 1000", "+OK|", "INCR string", ":2|");
     expect(holder, "RPUSH list a", ":1|", "PEXPIREAT list 1000", ":1|", "RPUSH list b", ":2|");
     expect(holder, "HSETEX hash PXAT 1000 FIELDS 2 a 1 b 2", ":1|");
     expect(holder, "HSET hash c 3", ":1|", "HPEXPIREAT hash 1000 FIELDS 1 c", "*1|:1|");
     expect(holder, "TTL string", ":0|", "HTTL hash FIELDS 1 a", "*1|:0|");
-    Thread.sleep(CYCLES_MS);
+    primary.awaitTimers(CYCLES_MS);
 
     expect(holder, "RENAME list renamed", "+OK|", "PERSIST renamed", ":1|");
     expect(holder, "EVAL \"return redis.call('PEXPIREAT', 'string', " + FUTURE + ")\" 0", ":1|");
     expect(holder, "HPERSIST hash FIELDS 2 a c", "*2|:1|:1|");
-    expect(holder, "SET gone v PXAT 1000", "+OK|", OFF, ":1|", OFF, ":0|");
+    expect(holder, "SET gone v PXAT 1000", "+OK|", OFF, INTACT, OFF, ENDED);
 
     for (TestNode node : shard) {
       awaitStoredKeys(node, 3);
@@ -60,14 +64,14 @@ class ExpiryHoldTest {
     TestNode node = startAlone();
     RespSocket holder = node.connect(ON, "SET key v PXAT 1000", "SET lasting v");
     assertEquals("$1|v|", node.ask("GET lasting"));
-    expect(holder, OFF, ":1|", ON, "+OK|", "SET key v PXAT 1000", "+OK|");
+    expect(holder, OFF, INTACT, ON, "+OK|", "SET key v PXAT 1000", "+OK|");
     assertEquals("$-1|", node.ask("GET key"));
-    expect(holder, ON, "+OK|", OFF, ":0|");
+    expect(holder, ON, "+OK|", OFF, BREACHED);
 
     expect(holder, ON, "+OK|", "HSET hash a 1 b 2", ":2|");
     expect(holder, "HPEXPIREAT hash 1000 FIELDS 1 a", "*1|:1|");
     assertEquals(":1|", node.ask("HLEN hash"));
-    expect(holder, OFF, ":0|");
+    expect(holder, OFF, BREACHED);
   }
 
   @Test
@@ -75,12 +79,12 @@ class ExpiryHoldTest {
     TestNode node = startAlone();
     RespSocket holder = node.connect(ON, "SET key v PXAT 1000");
     RespSocket second = node.connect(ON, "SET other v PXAT 1000");
-    expect(second, OFF, ":1|");
-    Thread.sleep(CYCLES_MS);
+    expect(second, OFF, INTACT);
+    node.awaitTimers(CYCLES_MS);
     expect(holder, "EXISTS key", ":1|", "EXISTS other", ":1|");
     node.run("SET own v");
     awaitStoredKeys(node, 1);
-    expect(holder, OFF, ":0|");
+    expect(holder, OFF, ENDED);
 
     expect(holder, ON, "+OK|", "SET key v PXAT 1000", "+OK|", "RESET", "+RESET|");
     awaitStoredKeys(node, 1);
@@ -102,13 +106,13 @@ class ExpiryHoldTest {
     TestNode first = TestCluster.awaitPrimary(shard);
     TestNode second = TestCluster.awaitReplicas(shard).getFirst();
     RespSocket holder = first.connect(ON, "SET key v PXAT 1000", "WAIT 2 0");
-    expect(second.connect(ON), OFF, ":0|");
+    expect(second.connect(ON), OFF, ENDED);
 
     first.depose(second.name);
     awaitStoredKeys(first, 0);
     second.depose(first.name);
     Eventually.holds("the first primary returns", first::isPrimary);
-    expect(holder, OFF, ":0|");
+    expect(holder, OFF, ENDED);
   }
 
   @Test
@@ -118,7 +122,7 @@ class ExpiryHoldTest {
     cluster.awaitLatestVersion();
     RespSocket holder = cluster.node(0).connect(ON, "SET b v PXAT 1000");
     cluster.move("b", 1);
-    expect(holder, OFF, ":0|");
+    expect(holder, OFF, BREACHED);
     expect(cluster.endpoint(0), ON, "-ERR unknown subcommand 'HOLD-EXPIRY'|");
   }
 
@@ -130,9 +134,9 @@ class ExpiryHoldTest {
     expect(holder, "SET string " + value + " PXAT 1000", "+OK|", "HSET hash a " + value, ":1|");
     expect(holder, "HSETEX hash PXAT 1000 FIELDS 1 b " + value, ":1|");
     expect(holder, "HSETEX all PXAT 1000 FIELDS 1 b " + value, ":1|");
-    Thread.sleep(CYCLES_MS);
+    node.awaitTimers(CYCLES_MS);
     expect(holder, "PERSIST string", ":1|", "HPERSIST hash FIELDS 1 b", "*1|:1|");
-    expect(holder, "HPERSIST all FIELDS 1 b", "*1|:1|", OFF, ":1|");
+    expect(holder, "HPERSIST all FIELDS 1 b", "*1|:1|", OFF, INTACT);
     expect(holder, "STRLEN string", ":2000|", "HSTRLEN hash b", ":2000|");
     expect(holder, "HSTRLEN all b", ":2000|");
   }
@@ -147,7 +151,7 @@ class ExpiryHoldTest {
       reply = holder.ask("SET key" + i + " " + value + " PXAT 1000");
     }
     assertTrue(reply.startsWith("-OOM"), reply);
-    expect(holder, "STRLEN key0", ":50000|", OFF, ":1|");
+    expect(holder, "STRLEN key0", ":50000|", OFF, INTACT);
     awaitStoredKeys(node, 0);
     expect(holder, "SET key " + value, "+OK|");
   }

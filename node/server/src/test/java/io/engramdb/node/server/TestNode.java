@@ -219,6 +219,13 @@ public final class TestNode implements MemberExit {
         .join();
   }
 
+  /** Returns when the shard has run the timers that are due within that time. */
+  void awaitTimers(long delayMs) {
+    CompletableFuture<Boolean> ran = new CompletableFuture<>();
+    runOnShard(_ -> shard().scheduler().schedule(() -> ran.complete(true), delayMs));
+    ran.join();
+  }
+
   void runOnShard(Consumer<Shard> task) {
     CompletableFuture.runAsync(
             () -> task.accept(shard().durable().shard()), shard().scheduler()::execute)

@@ -1,6 +1,7 @@
 package io.engramdb.node.importer;
 
 import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.base.HoldOutcome;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.commands.CommandKeys;
 import io.engramdb.node.commands.InsertionScript;
@@ -76,9 +77,14 @@ final class ImportTarget implements CommandTarget {
     }
   }
 
-  /** See {@link TargetShard#holdsExpiry}. */
-  boolean holdsExpiry() {
-    return shards.stream().allMatch(TargetShard::holdsExpiry);
+  /** After {@link #endHold} and {@link #drain}: whether no shard has expired anything. */
+  boolean hasKeptExpired() {
+    return shards.stream().allMatch(shard -> shard.holdOutcome() == HoldOutcome.INTACT);
+  }
+
+  /** Then also: whether a hold has ended early, as it does when another client writes. */
+  boolean hasLostHold() {
+    return shards.stream().anyMatch(shard -> shard.holdOutcome() == HoldOutcome.ENDED);
   }
 
   /** From here on commands go ahead of their replies. */

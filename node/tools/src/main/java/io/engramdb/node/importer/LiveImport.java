@@ -215,7 +215,12 @@ final class LiveImport implements AutoCloseable {
 
   /** After a successful {@link #run}: whether the target may have expired data of the source. */
   boolean mayHaveExpired() {
-    return !target.holdsExpiry() && earliestExpiry.hasPassed();
+    return !target.hasKeptExpired() && earliestExpiry.hasPassed();
+  }
+
+  /** See {@link ImportTarget#hasLostHold}. */
+  boolean hasLostHold() {
+    return target.hasLostHold();
   }
 
   /** After a successful {@link #run}. */
@@ -249,8 +254,8 @@ final class LiveImport implements AutoCloseable {
     KeyWriter keys = new KeyWriter(target, databases, source.offset(), stop);
     if (until == Until.SNAPSHOT) {
       keys.omitExpired();
-    } else if (!target.holdsExpiry() || !job.ownsTarget()) {
-      // The target's other writers would end a hold.
+    } else {
+      // Also under a hold, which another client can end at any time.
       keys.chooseExpiryWith(expiries::postpone);
     }
     writer = keys;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a snapshot's short-lived keys alive in the target, because a later command of the source
- * may extend their lives, and restores their expiry times at the end of the import. For a target
- * that may not keep expired keys by itself ({@link TargetShard#holdExpiry}).
+ * may extend their lives, and restores their expiry times at the end of the import. That matters if
+ * the target grants no hold on expiry, or the hold fails.
  *
  * <p>A temporary time does not identify a key: many keys get the same one, and the source may set
  * it too. This class therefore follows each key through the source's commands. One thread.

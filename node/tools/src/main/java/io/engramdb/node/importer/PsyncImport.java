@@ -263,15 +263,12 @@ final class PsyncImport {
     if (writes.get() == 0 || shards.stream().noneMatch(LiveImport::mayHaveExpired)) {
       return false;
     }
-    String risk = "short-lived keys or hash fields may have expired too early in the target";
-    ExpiryRepair repair = new ExpiryRepair(job, withCurrentPrimaries());
-    if (until != Until.CUT_OVER || !repair.mayReadSource()) {
-      job.warn(risk + "; check with --verify while the writers are stopped");
+    if (until != Until.CUT_OVER) {
+      job.warn(ExpiryRepair.RISK + "; check with --verify while the writers are stopped");
       return false;
     }
-    job.progress().say(risk + "; comparing all keys");
-    repair.run();
-    return true;
+    boolean hasLostHold = shards.stream().anyMatch(LiveImport::hasLostHold);
+    return new ExpiryRepair(job, withCurrentPrimaries(), hasLostHold).run();
   }
 
   private void confirm() throws IOException {

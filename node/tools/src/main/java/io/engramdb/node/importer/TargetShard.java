@@ -1,6 +1,7 @@
 package io.engramdb.node.importer;
 
 import io.engramdb.node.base.DatabaseSlots;
+import io.engramdb.node.base.HoldOutcome;
 import io.engramdb.node.command.ClientLibraries;
 import io.engramdb.node.command.CommandError;
 import io.engramdb.node.replication.ImportException;
@@ -62,7 +63,8 @@ final class TargetShard implements AutoCloseable {
   private final Set<String> ignoredErrors = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
   private volatile boolean interrupted;
-  private volatile boolean holdsExpiry;
+  private boolean holdsExpiry;
+  private volatile @Nullable HoldOutcome holdOutcome;
   private int database;
 
   /** Why a target in cluster mode has only database 0; null if it has the others too. */
@@ -131,9 +133,9 @@ final class TargetShard implements AutoCloseable {
     }
   }
 
-  /** Whether the target has granted the hold and, once its end is answered, has expired nothing. */
-  boolean holdsExpiry() {
-    return holdsExpiry;
+  /** Null if the target has granted no hold, or has not answered its end. */
+  @Nullable HoldOutcome holdOutcome() {
+    return holdOutcome;
   }
 
   /**
@@ -365,7 +367,7 @@ final class TargetShard implements AutoCloseable {
       throw refused(command, error);
     }
     if (Arrays.equals(command.words, END_HOLD)) {
-      holdsExpiry = Long.valueOf(1).equals(reply);
+      holdOutcome = HoldOutcome.ofWord(Connection.text(reply));
     }
     if ((reply instanceof List || Long.valueOf(0).equals(reply)) && changesTime(command.words)) {
       countMissed(reply);

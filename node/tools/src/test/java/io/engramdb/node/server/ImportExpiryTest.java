@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Without a hold on expiry, keys with a temporary time end the import with their exact one. */
+/** Keys that expire within ten minutes leave {@code engram import} with their exact times. */
 @Timeout(180)
 @Tag("long")
 class ImportExpiryTest {
@@ -38,7 +38,6 @@ class ImportExpiryTest {
     Path own = Files.createDirectory(directory.resolve("node"));
     node = new LoneNode(own, "--cluster-enabled", "no", "--enable-debug-command", "yes");
     target = new TextClient(node.port);
-    target.call("ACL", "SETUSER", "default", "-client|hold-expiry");
   }
 
   @AfterEach

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ImportLagTest {
   private static final String COMPARED = "all keys were compared, and are equal";
-  private static final String WARNING = "may have expired too early";
 
   @TempDir Path directory;
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -106,12 +105,47 @@ class ImportLagTest {
   }
 
   @Test
-  void anImportThatCannotCompareWarns() throws Exception {
+  void aRepairKeepsTheKeyOfAWriterThatHasDisconnected() throws Exception {
+    startEngram();
+    run("ACL SETUSER default -client|pause");
+    ImportProcess work = start("--cut-over", "--quiet-seconds", "4");
+    work.awaitLine("stop the writers now");
+    try (TextClient other = new TextClient(targetPort)) {
+      other.call("SET", "own", "v");
+    }
+    run("SET brief v PX 1");
+    String result = work.done();
+    assertEquals("v", target.call("GET", "own"));
+    assertTrue(result.contains("comparing all keys"), result);
+    assertTrue(result.contains("may remain there"), result);
+  }
+
+  @Test
+  void aRepairDeletesWhatHasExpiredInTheSourceAlone() throws Exception {
+    startRedis();
+    // The source then sends no DEL for the key that INCR creates again in the target.
+    run("DEBUG SET-ACTIVE-EXPIRE 0");
+    String result = importWithLag("--cut-over");
+    assertEquals("0", target.call("EXISTS", "count"));
+    assertTrue(result.contains(COMPARED), result);
+  }
+
+  @Test
+  void aTargetUserThatMayNotCompareGetsAWarning() throws Exception {
+    startRedis();
+    target.call("ACL", "SETUSER", "default", "-pexpiretime", "-pttl");
+    String result = importWithLag("--cut-over");
+    assertTrue(result.contains("can't be compared"), result);
+    assertFalse(result.contains(COMPARED), result);
+  }
+
+  @Test
+  void aSourceUserThatMayNotCompareGetsAWarning() throws Exception {
     startRedis();
     run("ACL SETUSER mover on >secret +psync +replconf +ping +info +client");
     login = "mover:secret@";
     String result = importWithLag("--cut-over");
-    assertTrue(result.contains(WARNING), result);
+    assertTrue(result.contains("can't be compared"), result);
     assertFalse(result.contains(COMPARED), result);
   }
 
@@ -119,7 +153,7 @@ class ImportLagTest {
   void anImportThatDoesNotStopTheWritersWarns() throws Exception {
     startRedis();
     String result = importWithLag("--until-caught-up");
-    assertTrue(result.contains(WARNING), result);
+    assertTrue(result.contains("check with --verify"), result);
   }
 
   @Test
@@ -149,7 +183,7 @@ class ImportLagTest {
     run("SET count 1 PXAT " + firstMs, "INCR count");
     assertTrue(System.currentTimeMillis() < Long.parseLong(firstMs), "the set-up took too long");
 
-    Thread.sleep(Math.max(0, Long.parseLong(firstMs) + 100 - System.currentTimeMillis()));
+    Eventually.holds("the time passes", () -> System.currentTimeMillis() > Long.parseLong(firstMs));
     target.call("CLIENT", "UNPAUSE");
     return work.done();
   }
@@ -171,8 +205,8 @@ class ImportLagTest {
   }
 
   private void forEachSession(String call) throws IOException {
-    String script = "for i = 1, %d do local name = 'session:' .. i redis.call(%s) end return 1";
-    source.call("EVAL", script.formatted(sessions, call), "0");
+    String body = "local name = 'session:' .. i redis.call(" + call + ")";
+    source.call("EVAL", "for i = 1, " + sessions + " do " + body + " end return 1", "0");
   }
 
   private void startEngram() throws Exception {
