@@ -154,5 +154,6 @@ final class Admission implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
+    Workers.awaitEnd(thread, "the request to join");
   }
 }

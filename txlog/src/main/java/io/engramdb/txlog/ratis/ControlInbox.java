@@ -314,8 +314,10 @@ final class ControlInbox implements FrameListener, AutoCloseable {
     return root;
   }
 
+  /** Waits for the current request: Ratis does not, although it may store a term or membership. */
   @Override
   public void close() {
     requests.shutdown();
+    Workers.awaitEnd(requests, "another member's request");
   }
 }

@@ -145,7 +145,7 @@ final class MemberRpc implements RaftServerRpc {
     return !refusal.isEmpty() || newcomer ? refusal : authenticator.refusal(hello, certificate);
   }
 
-  private void onRequestThread(Runnable task) {
+  void onRequestThread(Runnable task) {
     controlInbox.executeIfRoom(task);
   }
 
