@@ -168,11 +168,6 @@ final class FieldExpiryCommands implements CommandFamily {
     }
   }
 
-  private static boolean isPast(ExecutionContext cx, long expireAtMs) {
-    // What was not yet past when the primary executed it must not be judged again on replay.
-    return cx.expiresAtOnce(expireAtMs);
-  }
-
   // --- effects
 
   /** {@code HDEL key field ...}. */
@@ -222,7 +217,7 @@ final class FieldExpiryCommands implements CommandFamily {
     long expireAtMs = FieldTime.at(args, 2, seconds, relative ? cx.nowMs() : 0, args.text(0));
     Condition condition = Condition.at(args, 3);
     int first = firstField(args, condition == Condition.NONE ? 3 : 4, COUNT_TOO_SMALL);
-    boolean removes = isPast(cx, expireAtMs);
+    boolean removes = cx.expiresAtOnce(expireAtMs);
     List<Integer> changed = new ArrayList<>();
     reply.array(args.count() - first);
     for (int i = first; i < args.count(); i++) {
@@ -254,7 +249,7 @@ final class FieldExpiryCommands implements CommandFamily {
     if (first) {
       cx.db().edit(entry);
     }
-    if (isPast(cx, expireAtMs)) {
+    if (cx.expiresAtOnce(expireAtMs)) {
       hash.remove(name);
     } else {
       hash.expireAt(name, expireAtMs);
@@ -264,7 +259,7 @@ final class FieldExpiryCommands implements CommandFamily {
   private static void tellOfExpiry(
       ExecutionContext cx, Args args, long expireAtMs, List<Integer> changed) {
     changed.forEach(word -> HashCommands.announceField(cx, args, word));
-    if (isPast(cx, expireAtMs)) {
+    if (cx.expiresAtOnce(expireAtMs)) {
       recordRemoval(cx, args, changed);
       announce(cx, args, "hdel");
     } else {
@@ -418,7 +413,7 @@ final class FieldExpiryCommands implements CommandFamily {
       return;
     }
     FieldTime time = options.time;
-    if (time != null && isPast(cx, time.expireAtMs())) {
+    if (time != null && cx.expiresAtOnce(time.expireAtMs())) {
       setOutdated(cx, args, options, entry);
     } else {
       HashValue hash = HashCommands.edit(cx, args, entry);

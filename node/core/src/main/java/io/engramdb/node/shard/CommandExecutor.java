@@ -769,10 +769,7 @@ public final class CommandExecutor implements TransactionPort {
 
   private @Nullable CommandError invoke(
       CommandSpec spec, Args args, ClientState client, ReplyWriter reply) {
-    ExpiryMode mode =
-        keyspaces.expiryHolds().isActive()
-            ? stateCheck.expiryModeDuringHolds(spec, client, context.recorder != null)
-            : stateCheck.expiryMode(spec);
+    ExpiryMode mode = stateCheck.expiryMode(spec, client, context.recorder != null);
     keyspaces.beginCommand(nowMs, mode, !client.noTouch || spec.isTouch());
     return context.invoke(spec, args, reply);
   }

@@ -138,8 +138,7 @@ final class StateCheck {
     return keyspaces.source().exists() && state.leads();
   }
 
-  /** What a client's command does with a key whose time has passed. */
-  ExpiryMode expiryMode(CommandSpec spec) {
+  private ExpiryMode expiryModeWithoutHolds(CommandSpec spec) {
     // In a pause as well: once a client has not seen a key, no later primary may show it again.
     // Whoever may write beside a source must not take a key for absent that is there.
     boolean writesBeside = !limits.readOnlyReplica && !spec.onlyReads();
@@ -152,15 +151,17 @@ final class StateCheck {
   }
 
   /**
-   * As {@link #expiryMode}, while there are {@link ExpiryHolds}. They end where they cannot work,
-   * and when another client writes, whose keys must expire.
+   * What a client's command does with a key whose time has passed. Ends the {@link ExpiryHolds}
+   * where they cannot work, and when another client writes, whose keys must expire.
    *
    * @param recordsOperations whether a {@link WriteRecorder} decides about expiry
    */
-  ExpiryMode expiryModeDuringHolds(
-      CommandSpec spec, ClientState client, boolean recordsOperations) {
+  ExpiryMode expiryMode(CommandSpec spec, ClientState client, boolean recordsOperations) {
     ExpiryHolds holds = keyspaces.expiryHolds();
-    ExpiryMode usual = expiryMode(spec);
+    ExpiryMode usual = expiryModeWithoutHolds(spec);
+    if (!holds.isActive()) {
+      return usual;
+    }
     boolean isHolder = holds.isHeldBy(client.id);
     boolean writesBeside = !isHolder && spec.isWrite() && !spec.keys().isEmpty();
     if (usual != ExpiryMode.PRIMARY || followsSource() || recordsOperations || writesBeside) {

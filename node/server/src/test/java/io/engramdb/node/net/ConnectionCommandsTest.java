@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import static io.engramdb.node.net.RespSocket.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,12 +22,6 @@ class ConnectionCommandsTest {
 
   private static LocalServer serve(UserRegistry users) throws Exception {
     return new LocalServer(TransportChoice.best(), users, ConnectionLimits.DEFAULT, null);
-  }
-
-  private static void expect(RespSocket client, String... linesAndReplies) throws Exception {
-    for (int i = 0; i < linesAndReplies.length; i += 2) {
-      assertEquals(linesAndReplies[i + 1], client.ask(linesAndReplies[i]), linesAndReplies[i]);
-    }
   }
 
   private static final String NO_AUTH = "-NOAUTH Authentication required.|";

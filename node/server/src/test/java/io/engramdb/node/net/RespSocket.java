@@ -1,5 +1,7 @@
 package io.engramdb.node.net;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +36,13 @@ public final class RespSocket implements AutoCloseable {
   public String ask(String inline) throws IOException {
     send(inline + "\r\n");
     return reply();
+  }
+
+  /** Sends each line in turn, and checks that its reply is the next argument. */
+  public static void expect(RespSocket client, String... linesAndReplies) throws IOException {
+    for (int i = 0; i < linesAndReplies.length; i += 2) {
+      assertEquals(linesAndReplies[i + 1], client.ask(linesAndReplies[i]), linesAndReplies[i]);
+    }
   }
 
   /** One reply as it came, with its line ends as {@code |}. */

@@ -43,12 +43,6 @@ abstract class ServerClients {
     return client;
   }
 
-  static void expect(RespSocket client, String... linesAndReplies) throws Exception {
-    for (int i = 0; i < linesAndReplies.length; i += 2) {
-      assertEquals(linesAndReplies[i + 1], client.ask(linesAndReplies[i]), linesAndReplies[i]);
-    }
-  }
-
   static void expectMore(RespSocket client, String... replies) throws Exception {
     for (String reply : replies) {
       assertEquals(reply, client.reply());

@@ -1,5 +1,6 @@
 package io.engramdb.node.net;
 
+import static io.engramdb.node.net.RespSocket.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;

@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import static io.engramdb.node.net.RespSocket.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,7 +53,7 @@ class ExpiryHoldTest {
     expect(holder, "SET gone v PXAT 1000", "+OK|", OFF, INTACT, OFF, ENDED);
 
     for (TestNode node : shard) {
-      awaitStoredKeys(node, 3);
+      node.awaitStoredKeys(3);
       assertEquals("$1|2|", node.ask("GET string"));
       assertEquals("*2|$1|a|$1|b|", node.ask("LRANGE renamed 0 -1"));
       assertEquals("*3|$1|1|$-1|$1|3|", node.ask("HMGET hash a b c"));
@@ -83,13 +84,13 @@ class ExpiryHoldTest {
     node.awaitTimers(CYCLES_MS);
     expect(holder, "EXISTS key", ":1|", "EXISTS other", ":1|");
     node.run("SET own v");
-    awaitStoredKeys(node, 1);
+    node.awaitStoredKeys(1);
     expect(holder, OFF, ENDED);
 
     expect(holder, ON, "+OK|", "SET key v PXAT 1000", "+OK|", "RESET", "+RESET|");
-    awaitStoredKeys(node, 1);
+    node.awaitStoredKeys(1);
     node.connect(ON, "SET key v PXAT 1000").close();
-    awaitStoredKeys(node, 1);
+    node.awaitStoredKeys(1);
   }
 
   @Test
@@ -109,7 +110,7 @@ class ExpiryHoldTest {
     expect(second.connect(ON), OFF, ENDED);
 
     first.depose(second.name);
-    awaitStoredKeys(first, 0);
+    first.awaitStoredKeys(0);
     second.depose(first.name);
     Eventually.holds("the first primary returns", first::isPrimary);
     expect(holder, OFF, ENDED);
@@ -152,7 +153,7 @@ class ExpiryHoldTest {
     }
     assertTrue(reply.startsWith("-OOM"), reply);
     expect(holder, "STRLEN key0", ":50000|", OFF, INTACT);
-    awaitStoredKeys(node, 0);
+    node.awaitStoredKeys(0);
     expect(holder, "SET key " + value, "+OK|");
   }
 
@@ -169,16 +170,5 @@ class ExpiryHoldTest {
     cluster.start(directives);
     cluster.awaitLatestVersion();
     return node;
-  }
-
-  private static void awaitStoredKeys(TestNode node, int count) {
-    node.await("MEMORY STATS", "keys.count|:" + count + "|");
-  }
-
-  private static void expect(RespSocket client, String... commandsAndReplies) throws IOException {
-    for (int i = 0; i < commandsAndReplies.length; i += 2) {
-      String command = commandsAndReplies[i];
-      assertEquals(commandsAndReplies[i + 1], client.ask(command), command);
-    }
   }
 }

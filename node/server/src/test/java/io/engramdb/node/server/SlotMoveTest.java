@@ -86,8 +86,8 @@ class SlotMoveTest {
     if (source.ask("EXISTS go").startsWith("-MOVED")) {
       move(source, "go");
     }
-    awaitStoredKeys(sourceReplica, 0);
-    awaitStoredKeys(targetReplica, 0);
+    sourceReplica.awaitStoredKeys(0);
+    targetReplica.awaitStoredKeys(0);
   }
 
   private RespSocket connect(TestNode node, String... commands) throws IOException {
@@ -111,10 +111,6 @@ class SlotMoveTest {
   }
 
   /** Waits for a number of keys in memory, hidden ones included. */
-  private static void awaitStoredKeys(TestNode node, int count) {
-    node.await("MEMORY STATS", "keys.count|:" + count + "|");
-  }
-
   private String moved() {
     return "-MOVED " + SLOT + " 127.0.0.1:" + target.port + "|";
   }
@@ -136,14 +132,14 @@ class SlotMoveTest {
   @Test
   void copyAndCleanupCauseNoEvents() throws Exception {
     source.run("SET {go}a 1 EX 1000", "HSET {go}b f v");
-    awaitStoredKeys(sourceReplica, 2);
+    sourceReplica.awaitStoredKeys(2);
     List<RespSocket> listeners = new ArrayList<>();
     for (TestNode node : List.of(source, sourceReplica, target, targetReplica)) {
       listeners.add(connect(node, "PSUBSCRIBE __keyevent*"));
     }
     listeners.add(connect(target, "HELLO 3", "CLIENT TRACKING ON BCAST"));
     move(target, "go");
-    awaitStoredKeys(sourceReplica, 0);
+    sourceReplica.awaitStoredKeys(0);
     source.run("SET {stay}marker 1");
     target.run("SET {go}marker 1");
     for (RespSocket listener : listeners) {
@@ -246,7 +242,7 @@ class SlotMoveTest {
         SlotImports.outcome(target.connect(), SlotImports.beginMove(target.connect(), "go")));
     assertEquals(":0|", target.ask("DBSIZE"));
     assertEquals("$1|1|", source.ask("GET go"));
-    awaitStoredKeys(target, 0);
+    target.awaitStoredKeys(0);
   }
 
   @Test
@@ -327,7 +323,7 @@ class SlotMoveTest {
       TestNode from = move.getFirst();
       TestNode to = move.getLast();
       finishMove(to, "go", to.ask("CLUSTER MIGRATION IMPORT 0 16383").substring(4, 44));
-      awaitStoredKeys(from, 0);
+      from.awaitStoredKeys(0);
       assertEquals(":2|", to.ask("DBSIZE"));
       assertContains("cluster_state:ok", from.ask("CLUSTER INFO"));
     }

@@ -155,6 +155,11 @@ public final class TestNode implements MemberExit {
     RatisLogCluster.await(expected + " on " + name, () -> ask(command).contains(expected));
   }
 
+  /** Waits for a number of keys that includes the expired ones. */
+  public void awaitStoredKeys(int count) {
+    await("MEMORY STATS", "keys.count|:" + count + "|");
+  }
+
   /** Runs commands that must succeed, over one new connection. */
   public void run(String... commands) throws IOException {
     connect(commands).close();
