@@ -33,6 +33,7 @@ final class LogDisk {
   private final CommittedEntryStateMachine bridge;
   private final OldSegments oldSegments;
   private LogPosition floor;
+  private boolean closed;
   private volatile @Nullable Look look;
 
   LogDisk(
@@ -81,6 +82,11 @@ final class LogDisk {
     }
   }
 
+  /** Waits for a running purge, and keeps later ones from writing to an unlocked directory. */
+  synchronized void close() {
+    closed = true;
+  }
+
   private long startIndex() {
     return division.getRaftLog().getStartIndex();
   }
@@ -91,6 +97,9 @@ final class LogDisk {
    * follower for ever to install a snapshot.
    */
   synchronized void purge(long lastIndex) {
+    if (closed) {
+      return;
+    }
     long allowed = Math.min(lastIndex, CommittedEntryStateMachine.deliveredIndex(division));
     try {
       List<SegmentFile> obsolete =

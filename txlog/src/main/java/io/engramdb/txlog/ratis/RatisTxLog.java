@@ -523,6 +523,7 @@ public final class RatisTxLog implements TxLog {
     } catch (IOException e) {
       LOG.warn("{}: closing the server", config.self(), e);
     }
+    now.disk.close();
     messages.close();
     cluster.close();
     now.lane.shutDown();
