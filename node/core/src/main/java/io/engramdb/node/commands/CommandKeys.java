@@ -5,9 +5,11 @@ import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Features;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Where the keys of a request live: for those who route requests without being a node. One thread.
@@ -28,6 +30,16 @@ public final class CommandKeys {
     Args args = Args.of(words);
     CommandSpec spec = table.resolve(args);
     return spec == null ? List.of() : EffectSlots.of(spec, args, database);
+  }
+
+  /** Visits each key that a logged command writes, with the database in which it ends up. */
+  public void visitWrittenKeys(int database, byte[][] words, ObjIntConsumer<byte[]> visitor) {
+    Args args = Args.of(words);
+    CommandSpec spec = table.resolve(args);
+    if (spec != null) {
+      int target = WrittenKeys.targetDatabase(spec, args, database);
+      WrittenKeys.visit(spec, args, place -> visitor.accept(words[place], target));
+    }
   }
 
   /** The names of the known commands, in lower case. */

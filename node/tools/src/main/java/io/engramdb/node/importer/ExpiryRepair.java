@@ -6,54 +6,71 @@ import io.engramdb.node.replication.ImportException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a cut-over whose target may have expired data that lived on in the source: compares all
  * keys, and copies the differing ones again. The source's writers must be stopped. One thread.
  */
-final class ExpiryRepair {
+final class ExpiryRepair implements AutoCloseable {
   static final String RISK =
       "short-lived keys or hash fields may have expired too early in the target";
 
-  private final ImportJob job;
-  private final SourceAndTarget sides;
-  private final boolean mayHaveOtherWriter;
-  private final RateLimit unlimited = new RateLimit(0);
+  /** A side does not let its user read the keys. Nothing has been changed. */
+  static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
 
-  /**
-   * @param mayHaveOtherWriter whether there is a sign of one that the job does not know
-   */
-  ExpiryRepair(ImportJob job, SourceAndTarget sides, boolean mayHaveOtherWriter) {
-    this.job = job;
-    this.sides = sides;
-    this.mayHaveOtherWriter = mayHaveOtherWriter;
+    RefusedException(ImportException cause) {
+      super("the sides can't be compared: " + cause.getMessage(), cause);
+    }
   }
 
-  /** Returns true when both sides are equal, and false after a warning if it may not read them. */
+  private final ImportJob job;
+  private final SourceAndTarget sides;
+  private final Predicate<Key> isWrittenByImport;
+  private final KeyComparer comparer;
+  private final RateLimit unlimited = new RateLimit(0);
+  private final PeriodicTimer checkTime = new PeriodicTimer(Duration.ofSeconds(1));
+
+  /** One of the extra keys that were not deleted. */
+  private volatile @Nullable Key keptKey;
+
+  ExpiryRepair(ImportJob job, SourceAndTarget sides, Predicate<Key> isWrittenByImport) {
+    this.job = job;
+    this.sides = sides;
+    this.isWrittenByImport = isWrittenByImport;
+    comparer = new KeyComparer(sides);
+  }
+
+  /** Returns false, after a warning, if it has left keys in the target that the source lacks. */
   boolean run() throws IOException {
     job.progress().say(RISK + "; comparing all keys");
     job.writers().renewFromNow();
-    FullComparison comparison;
+    FullComparison first;
     try {
-      comparison = compareAll();
+      first = compareAll();
     } catch (ImportException refused) {
-      // A stop or the end of the pause is no reason for a mere warning.
+      // A stop or the end of the pause is no refusal.
       job.check();
-      job.warn(RISK + ", and the sides can't be compared: " + refused.getMessage());
-      return false;
+      throw new RefusedException(refused);
     }
-    repair(comparison);
-    if (!deletesExtraKeys()) {
+    repair(first);
+    Key kept = keptKey;
+    if (kept != null) {
+      job.warn(
+          "keys that the source lacks remain in the target, such as %s; --verify lists them"
+              .formatted(kept));
+    } else if (!job.ownsTarget()) {
       job.warn("the target has other writers or keys, so expired keys may remain there");
     }
-    return true;
+    return kept == null;
   }
 
   private void repair(FullComparison first) throws IOException {
     ImportTarget target = job.openTarget(sides);
     target.begin();
-    try (KeyComparer comparer = new KeyComparer(sides);
-        KeyCopier copier = new KeyCopier(job, sides, target)) {
+    try (KeyCopier copier = new KeyCopier(job, sides, target)) {
       long earlierCount = Long.MAX_VALUE;
       for (FullComparison comparison = first; ; comparison = compareAll()) {
         job.checkTarget();
@@ -77,34 +94,39 @@ final class ExpiryRepair {
   }
 
   private List<Key> toCopy(List<Difference> differences) {
-    return differences.stream()
-        .filter(difference -> difference.kind() != Kind.EXTRA || deletesExtraKeys())
-        .map(Difference::key)
-        .toList();
+    return differences.stream().filter(each -> !keeps(each)).map(Difference::key).toList();
   }
 
-  /** A write may have created a key again that has since expired in the paused source. */
-  private boolean deletesExtraKeys() {
-    return job.ownsTarget() && !mayHaveOtherWriter;
+  /**
+   * A replicated write may have created a key again that has since expired in the paused source.
+   * Any other extra key may belong to a writer that the job has not noticed, and is kept. Any
+   * thread.
+   */
+  private boolean keeps(Difference difference) {
+    Key key = difference.key();
+    if (difference.kind() != Kind.EXTRA || (job.ownsTarget() && isWrittenByImport.test(key))) {
+      return false;
+    }
+    keptKey = key;
+    return true;
   }
 
   private FullComparison compareAll() throws IOException {
-    long total;
-    try (Primaries source = sides.sourcePrimaries()) {
-      total = new KeyLister(source).count();
-    }
-    ImportProgress progress = job.progress().restarted("");
-    PeriodicTimer checkTime = new PeriodicTimer(Duration.ofSeconds(1));
-    FullComparison comparison = new FullComparison(sides, unlimited);
-    comparison.run(
-        deletesExtraKeys(),
-        compared -> {
-          job.check();
-          if (checkTime.isDue()) {
-            job.checkTarget();
-          }
-          progress.scanning("compared", compared, total);
-        });
+    FullComparison comparison = new FullComparison(sides, unlimited, job.progress());
+    comparison.ignore(this::keeps);
+    comparison.run(comparer.sourceKeys(), job.ownsTarget(), this::checkJob);
     return comparison;
+  }
+
+  private void checkJob() throws IOException {
+    job.check();
+    if (checkTime.isDue()) {
+      job.checkTarget();
+    }
+  }
+
+  @Override
+  public void close() {
+    comparer.close();
   }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** One pass over all keys of both sides, with a thread for each of several shards. */
 final class FullComparison {
@@ -25,26 +26,35 @@ final class FullComparison {
   /** Runs on the caller's thread while the pass lasts, and ends it by throwing. */
   @FunctionalInterface
   interface Watcher {
-    void poll(long comparedKeys) throws IOException;
+    void poll() throws IOException;
   }
 
   private final SourceAndTarget sides;
   private final RateLimit limit;
+  private final ImportProgress progress;
   private final AtomicLong keys = new AtomicLong();
   private final Map<Key, Difference> kept = new LinkedHashMap<>();
+  private Predicate<Difference> ignores = _ -> false;
   private long keptBytes;
   private long dropped;
   private volatile boolean cancelled;
 
-  FullComparison(SourceAndTarget sides, RateLimit limit) {
+  FullComparison(SourceAndTarget sides, RateLimit limit, ImportProgress progress) {
     this.sides = sides;
     this.limit = limit;
+    this.progress = progress.restarted("");
+  }
+
+  /** Leaves these differences out. Call before {@link #run}; the test runs on other threads. */
+  void ignore(Predicate<Difference> test) {
+    ignores = test;
   }
 
   /**
    * @param findsExtraKeys whether keys that only the target has are differences
    */
-  void run(boolean findsExtraKeys, Watcher watcher) throws IOException {
+  void run(KeyLister sourceKeys, boolean findsExtraKeys, Watcher watcher) throws IOException {
+    long total = sourceKeys.count();
     int sources = sides.sourceTopology().size();
     int tasks = sources + (findsExtraKeys ? sides.targetTopology().size() : 0);
     ExecutorService threads =
@@ -63,7 +73,8 @@ final class FullComparison {
           task.get();
           tasks--;
         }
-        watcher.poll(keys.get());
+        watcher.poll();
+        progress.scanning("compared", keys.get(), total);
       }
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
@@ -95,6 +106,9 @@ final class FullComparison {
 
   private synchronized void keep(List<Difference> differences) {
     for (Difference difference : differences) {
+      if (ignores.test(difference)) {
+        continue;
+      }
       if (keptBytes > MAX_KEPT_BYTES) {
         dropped++;
       } else if (kept.put(difference.key(), difference) == null) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the attempts of an import share, and the checks that both methods make. One thread, but any
- * may warn, report the stage and request the stop.
+ * may warn, report the stage, request the stop and call {@link #ownsTarget}.
  */
 final class ImportJob {
   private static final int MAX_WARNINGS = 10_000;
@@ -42,7 +42,7 @@ final class ImportJob {
   private volatile boolean written;
 
   /** Whether every key of the target is from this source, so that the import may delete it. */
-  private boolean ownsTarget;
+  private volatile boolean ownsTarget;
 
   private int missedWrites;
 

@@ -82,11 +82,6 @@ final class ImportTarget implements CommandTarget {
     return shards.stream().allMatch(shard -> shard.holdOutcome() == HoldOutcome.INTACT);
   }
 
-  /** Then also: whether a hold has ended early, as it does when another client writes. */
-  boolean hasLostHold() {
-    return shards.stream().anyMatch(shard -> shard.holdOutcome() == HoldOutcome.ENDED);
-  }
-
   /** From here on commands go ahead of their replies. */
   void begin() {
     Features.installed().all().forEach(each -> each.replicatedErrors().forEach(this::ignore));
@@ -269,6 +264,11 @@ final class ImportTarget implements CommandTarget {
   /** Changes of times to live that found no key or field. */
   long missedTimes() {
     return shards.stream().mapToLong(TargetShard::missedTimes).sum();
+  }
+
+  /** See {@link TargetShard#lacksData}. */
+  boolean lacksData() {
+    return shards.stream().anyMatch(TargetShard::lacksData);
   }
 
   /** Pending entries of streams that could not be made, because the entry is gone. */

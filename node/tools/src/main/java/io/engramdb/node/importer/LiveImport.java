@@ -89,6 +89,7 @@ final class LiveImport implements AutoCloseable {
   private final SourceQuestions questions = new SourceQuestions();
   private final PostponedExpiries expiries = new PostponedExpiries(InstantSource.system());
   private final EarliestExpiry earliestExpiry = new EarliestExpiry(InstantSource.system());
+  private final RecentWrites recentWrites = new RecentWrites();
   private @Nullable KeyWriter writer;
   private @Nullable StreamPlayer player;
   private @Nullable ModuleFilter moduleFilter;
@@ -218,9 +219,14 @@ final class LiveImport implements AutoCloseable {
     return !target.hasKeptExpired() && earliestExpiry.hasPassed();
   }
 
-  /** See {@link ImportTarget#hasLostHold}. */
-  boolean hasLostHold() {
-    return target.hasLostHold();
+  /** After a successful {@link #run}: whether a command missed data that was not skipped. */
+  boolean lacksData() {
+    return target.lacksData() && !Objects.requireNonNull(moduleFilter).hasSkippedKeys();
+  }
+
+  /** After a successful {@link #run} of a cut-over: whether a recent command wrote the key. */
+  boolean hasWritten(Key key) {
+    return recentWrites.contains(databases.target(key.database()), key.bytes());
   }
 
   /** After a successful {@link #run}. */
@@ -279,6 +285,9 @@ final class LiveImport implements AutoCloseable {
             .translating(
                 (database, words) -> {
                   earliestExpiry.add(words);
+                  if (until == Until.CUT_OVER) {
+                    recentWrites.add(database, words);
+                  }
                   List<byte[][]> replaced = inspection.apply(database, words);
                   return replaced.isEmpty() ? dialect.apply(database, words) : replaced;
                 });

@@ -60,6 +60,10 @@ final class ModuleFilter implements CommandTarget {
     return skippedCommands;
   }
 
+  boolean hasSkippedKeys() {
+    return keysAreMissing;
+  }
+
   private static String family(String name) {
     int dot = name.indexOf('.');
     return (dot < 0 ? name : name.substring(0, dot + 1)).toUpperCase(Locale.ROOT);

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +83,9 @@ final class PsyncImport {
         catchUp();
       }
       await(this::haveEnded);
-      boolean compared = checkExpiries();
+      boolean verified = checkExpiries();
       confirm();
-      return result(compared);
+      return result(verified);
     } catch (ImportException e) {
       throw afterFailover(e);
     } finally {
@@ -257,18 +258,35 @@ final class PsyncImport {
     }
   }
 
-  /** Deals with a target that may have expired data too early. Returns whether it has compared. */
+  /**
+   * Deals with a target that may have expired data too early. Returns whether both sides are equal.
+   */
   private boolean checkExpiries() throws IOException {
     // Only a write can extend a life.
     if (writes.get() == 0 || shards.stream().noneMatch(LiveImport::mayHaveExpired)) {
       return false;
     }
-    if (until != Until.CUT_OVER) {
-      job.warn(ExpiryRepair.RISK + "; check with --verify while the writers are stopped");
-      return false;
+    if (until == Until.CUT_OVER) {
+      Predicate<Key> isWritten = key -> shards.stream().anyMatch(shard -> shard.hasWritten(key));
+      try (ExpiryRepair repair = new ExpiryRepair(job, withCurrentPrimaries(), isWritten)) {
+        return repair.run();
+      } catch (ExpiryRepair.RefusedException e) {
+        endUnverified(String.valueOf(e.getMessage()));
+      }
+    } else {
+      endUnverified("only --cut-over repairs that");
     }
-    boolean hasLostHold = shards.stream().anyMatch(LiveImport::hasLostHold);
-    return new ExpiryRepair(job, withCurrentPrimaries(), hasLostHold).run();
+    return false;
+  }
+
+  /** Fails if there is evidence of a loss, and otherwise warns of the risk. */
+  private void endUnverified(String reason) throws ImportException {
+    if (shards.stream().anyMatch(LiveImport::lacksData)) {
+      throw new ImportException("the target has expired data too early, and " + reason);
+    }
+    job.warn(
+        "%s, and %s; check with --verify while the writers are stopped"
+            .formatted(ExpiryRepair.RISK, reason));
   }
 
   private void confirm() throws IOException {
@@ -294,7 +312,7 @@ final class PsyncImport {
     return failed;
   }
 
-  private ImportResult result(boolean compared) {
+  private ImportResult result(boolean verified) {
     List<LiveImport.Counts> all = shards.stream().map(LiveImport::counts).toList();
     return new ImportResult(
         job.state(),
@@ -312,7 +330,7 @@ final class PsyncImport {
         job.warnings(),
         ImportResult.PSYNC,
         shardCount,
-        compared,
+        verified,
         job.writers().stoppedMs());
   }
 

@@ -275,15 +275,8 @@ final class ScanImport implements AutoCloseable {
 
   private FullComparison compareAll() throws IOException {
     job.progress().say("comparing all keys");
-    ImportProgress progress = job.progress().restarted("");
-    long total = comparer.sourceKeys().count();
-    FullComparison comparison = new FullComparison(sides, limit);
-    comparison.run(
-        true,
-        compared -> {
-          checkSides();
-          progress.scanning("compared", compared, total);
-        });
+    FullComparison comparison = new FullComparison(sides, limit, job.progress());
+    comparison.run(comparer.sourceKeys(), true, this::checkSides);
     return comparison;
   }
 

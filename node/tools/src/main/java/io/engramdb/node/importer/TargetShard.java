@@ -61,6 +61,7 @@ final class TargetShard implements AutoCloseable {
   private final AtomicLong missedTimes = new AtomicLong();
   private volatile @Nullable ImportException failure;
   private final Set<String> ignoredErrors = ConcurrentHashMap.newKeySet();
+  private volatile boolean lacksData;
   private volatile boolean closed;
   private volatile boolean interrupted;
   private boolean holdsExpiry;
@@ -199,9 +200,15 @@ final class TargetShard implements AutoCloseable {
   /** Counts the keys or fields that a change of times to live did not find. */
   private void countMissed(@Nullable Object reply) {
     if (reply instanceof List<?> fields) {
-      missedTimes.addAndGet(fields.stream().filter(NO_SUCH_FIELD::equals).count());
+      long missed = fields.stream().filter(NO_SUCH_FIELD::equals).count();
+      missedTimes.addAndGet(missed);
+      // A replicated command may also name fields that the source did not have.
+      if (missed > 0 && missed == fields.size()) {
+        lacksData = true;
+      }
     } else if (Long.valueOf(0).equals(reply)) {
       missedTimes.incrementAndGet();
+      lacksData = true;
     }
   }
 
@@ -305,6 +312,11 @@ final class TargetShard implements AutoCloseable {
    */
   long missedTimes() {
     return missedTimes.get();
+  }
+
+  /** Whether a change of times that succeeded in the source has found nothing at all. */
+  boolean lacksData() {
+    return lacksData;
   }
 
   private void checkFailure() throws ImportException {

@@ -44,11 +44,10 @@ public record Verification(String state, long keys, long differences, List<Findi
     ImportOptions options = sides.options();
     List<Finding> findings =
         new ArrayList<>(new Definitions(line -> progress.say("warning: " + line)).compare(sides));
-    long total = comparer.sourceKeys().count();
-    FullComparison all = new FullComparison(sides, new RateLimit(options.maxKeysPerSecond()));
-    all.run(
-        options.targetKeys() != TargetKeys.KEEP && !options.singleShard(),
-        compared -> progress.scanning("compared", compared, total));
+    RateLimit limit = new RateLimit(options.maxKeysPerSecond());
+    FullComparison all = new FullComparison(sides, limit, progress);
+    boolean findsExtraKeys = options.targetKeys() != TargetKeys.KEEP && !options.singleShard();
+    all.run(comparer.sourceKeys(), findsExtraKeys, () -> {});
     // A second look drops the differences that a running import has repaired meanwhile.
     List<Key> differing = all.differences().stream().map(Difference::key).toList();
     for (Difference each : comparer.compare(differing)) {

@@ -19,12 +19,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The source extends the lives of keys and fields that expire before a lagging import has them. */
 @Timeout(180)
 @Tag("long")
 class ImportLagTest {
   private static final String COMPARED = "all keys were compared, and are equal";
+  private static final String LOSS = "the target has expired data too early";
 
   @TempDir Path directory;
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -104,20 +107,30 @@ class ImportLagTest {
     assertTrue(result.contains(COMPARED), result);
   }
 
-  @Test
-  void aRepairKeepsTheKeyOfAWriterThatHasDisconnected() throws Exception {
-    startEngram();
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRepairKeepsTheKeyOfAWriterThatHasDisconnected(boolean grantsHold) throws Exception {
+    if (grantsHold) {
+      startEngram();
+    } else {
+      startRedis();
+    }
     run("ACL SETUSER default -client|pause");
     ImportProcess work = start("--cut-over", "--quiet-seconds", "4");
     work.awaitLine("stop the writers now");
     try (TextClient other = new TextClient(targetPort)) {
       other.call("SET", "own", "v");
+      // The names of these keys exceed what a comparison can hold.
+      other.call(
+          "EVAL", "for i = 1, 100 do redis.call('SET', ('x'):rep(1e5) .. i, 1) end return 1", "0");
     }
     run("SET brief v PX 1");
     String result = work.done();
     assertEquals("v", target.call("GET", "own"));
+    assertEquals("101", target.call("DBSIZE"));
     assertTrue(result.contains("comparing all keys"), result);
-    assertTrue(result.contains("may remain there"), result);
+    assertTrue(result.contains("remain in the target, such as"), result);
+    assertFalse(result.contains(COMPARED), result);
   }
 
   @Test
@@ -131,28 +144,38 @@ class ImportLagTest {
   }
 
   @Test
-  void aTargetUserThatMayNotCompareGetsAWarning() throws Exception {
+  void aTargetUserThatMayNotCompareLearnsOfALoss() throws Exception {
     startRedis();
     target.call("ACL", "SETUSER", "default", "-pexpiretime", "-pttl");
-    String result = importWithLag("--cut-over");
-    assertTrue(result.contains("can't be compared"), result);
-    assertFalse(result.contains(COMPARED), result);
+    String error = lagBehind("--cut-over").failed();
+    assertTrue(error.contains(LOSS) && error.contains("can't be compared"), error);
   }
 
   @Test
-  void aSourceUserThatMayNotCompareGetsAWarning() throws Exception {
+  void aSourceUserThatMayNotCompareLearnsOfALoss() throws Exception {
     startRedis();
     run("ACL SETUSER mover on >secret +psync +replconf +ping +info +client");
     login = "mover:secret@";
-    String result = importWithLag("--cut-over");
-    assertTrue(result.contains("can't be compared"), result);
-    assertFalse(result.contains(COMPARED), result);
+    String error = lagBehind("--cut-over").failed();
+    assertTrue(error.contains(LOSS) && error.contains("can't be compared"), error);
   }
 
   @Test
-  void anImportThatDoesNotStopTheWritersWarns() throws Exception {
+  void anImportThatDoesNotCompareFailsAfterALossAndCanBeResumed() throws Exception {
     startRedis();
-    String result = importWithLag("--until-caught-up");
+    String error = lagBehind("--until-caught-up").failed();
+    assertTrue(error.contains(LOSS) && error.contains("--cut-over"), error);
+    start("--resume", "--cut-over").done();
+    assertSameContent();
+  }
+
+  @Test
+  void anImportThatHasSeenNoLossOnlyWarns() throws Exception {
+    startRedis();
+    ImportProcess work = startLagging("--until-caught-up");
+    run("SET brief v PX 1", "HSETEX hash EX 900 FIELDS 1 a 1", "HPERSIST hash FIELDS 2 a absent");
+    target.call("CLIENT", "UNPAUSE");
+    String result = work.done();
     assertTrue(result.contains("check with --verify"), result);
   }
 
@@ -168,8 +191,12 @@ class ImportLagTest {
     assertFalse(result.contains(COMPARED) || result.contains("warning"), result);
   }
 
-  /** Holds the target's writes back until every first expiry time has passed. */
   private String importWithLag(String... flags) throws Exception {
+    return lagBehind(flags).done();
+  }
+
+  /** Holds the target's writes back until every first expiry time has passed. */
+  private ImportProcess lagBehind(String... flags) throws Exception {
     String firstMs = Long.toString(System.currentTimeMillis() + 12_000);
     forEachSession("'SET', name, 'v', 'PXAT', " + firstMs);
     run("HSET profile plain 1", "HSETEX profile PXAT " + firstMs + " FIELDS 2 token t nonce n");
@@ -185,7 +212,7 @@ class ImportLagTest {
 
     Eventually.holds("the time passes", () -> System.currentTimeMillis() > Long.parseLong(firstMs));
     target.call("CLIENT", "UNPAUSE");
-    return work.done();
+    return work;
   }
 
   private ImportProcess startLagging(String... flags) throws Exception {
@@ -238,6 +265,9 @@ class ImportLagTest {
 
   private void assertSameContent() throws Exception {
     run("CLIENT UNPAUSE");
+    // A digest includes an expired field until a read or the background expiry has deleted it.
+    assertEquals("0", source.call("HEXISTS", "profile", "nonce"));
+    assertEquals("0", target.call("HEXISTS", "profile", "nonce"));
     try (TextClient theirs = new TextClient(source.port())) {
       SameContent.check(theirs, target, 1, "after the import");
     }
