@@ -34,6 +34,8 @@ final class ImportText {
       text.append("; all keys were compared, and are equal");
     } else if (scanned) {
       text.append("; keys that were written during the scan may be outdated or missing");
+    } else if (result.mayLackData()) {
+      text.append("; short-lived data may be missing");
     } else if (result.shards() == 1) {
       text.append("; the target has everything up to offset ").append(result.offset());
       text.append(" of ").append(result.replicationId());

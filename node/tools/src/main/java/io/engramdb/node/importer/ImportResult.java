@@ -12,6 +12,7 @@ import java.util.List;
  * @param method {@code psync} or {@code scan}
  * @param verified whether all keys were compared at the end
  * @param writersStoppedMs how long the writers of a cut-over had been stopped at the end
+ * @param mayLackData whether only a comparison can tell that the copy is complete
  */
 public record ImportResult(
     String state,
@@ -30,7 +31,8 @@ public record ImportResult(
     String method,
     int shards,
     boolean verified,
-    long writersStoppedMs) {
+    long writersStoppedMs,
+    boolean mayLackData) {
 
   public static final String PSYNC = "psync";
   public static final String SCAN = "scan";

@@ -48,6 +48,7 @@ final class PsyncImport {
   private final AtomicLong writes = new AtomicLong();
   private final PeriodicTimer checkTime = new PeriodicTimer(Duration.ofSeconds(1));
   private volatile boolean functionsChanged;
+  private boolean mayLackData;
 
   PsyncImport(ImportJob job, SourceAndTarget sides) {
     this.job = job;
@@ -284,6 +285,7 @@ final class PsyncImport {
     if (shards.stream().anyMatch(LiveImport::lacksData)) {
       throw new ImportException("the target has expired data too early, and " + reason);
     }
+    mayLackData = true;
     job.warn(
         "%s, and %s; check with --verify while the writers are stopped"
             .formatted(ExpiryRepair.RISK, reason));
@@ -331,7 +333,8 @@ final class PsyncImport {
         ImportResult.PSYNC,
         shardCount,
         verified,
-        job.writers().stoppedMs());
+        job.writers().stoppedMs(),
+        mayLackData);
   }
 
   private static long sum(List<LiveImport.Counts> all, ToLongFunction<LiveImport.Counts> count) {

@@ -88,7 +88,8 @@ final class ScanImport implements AutoCloseable {
         ImportResult.SCAN,
         sides.sourceTopology().size(),
         verifies,
-        job.writers().stoppedMs());
+        job.writers().stoppedMs(),
+        !verifies);
   }
 
   private void subscribe() throws IOException {

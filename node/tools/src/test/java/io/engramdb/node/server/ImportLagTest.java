@@ -177,18 +177,21 @@ class ImportLagTest {
     target.call("CLIENT", "UNPAUSE");
     String result = work.done();
     assertTrue(result.contains("check with --verify"), result);
+    assertTrue(result.strip().endsWith("; short-lived data may be missing"), result);
   }
 
   @Test
   void longLivesNeedNoComparison() throws Exception {
     startRedis();
     run("SET early v EX 900", "HSETEX hash EX 900 FIELDS 1 a 1");
-    ImportProcess work = startLagging("--cut-over");
+    ImportProcess work = startLagging("--cut-over", "-o", "json");
     run("SET late v EX 900", "EXPIRE early 950", "HEXPIRE hash 950 FIELDS 1 a");
     target.call("CLIENT", "UNPAUSE");
-    String result = work.done();
+    String result = work.done().replaceAll("\\s", "");
     assertSameContent();
-    assertFalse(result.contains(COMPARED) || result.contains("warning"), result);
+    assertTrue(result.contains("\"verified\":false"), result);
+    assertTrue(result.contains("\"mayLackData\":false"), result);
+    assertTrue(result.contains("\"warnings\":[]"), result);
   }
 
   private String importWithLag(String... flags) throws Exception {
