@@ -5,16 +5,22 @@ import io.engramdb.node.cluster.SlotHash;
 import io.engramdb.node.command.Args;
 import io.engramdb.node.command.CommandSpec;
 import io.engramdb.node.command.CommandTable;
+import io.engramdb.node.command.KeyFlag;
 import io.engramdb.node.command.WrittenKeys;
 import io.engramdb.node.engine.value.ValueLimits;
 import io.engramdb.node.feature.Features;
 import java.util.List;
-import java.util.function.ObjIntConsumer;
 
 /**
  * Where the keys of a request live: for those who route requests without being a node. One thread.
  */
 public final class CommandKeys {
+
+  /** Receives a written key, with the database in which it ends up. */
+  @FunctionalInterface
+  public interface WriteVisitor {
+    void key(int database, byte[] name, boolean isRemoved);
+  }
 
   private final CommandTable table;
 
@@ -32,13 +38,14 @@ public final class CommandKeys {
     return spec == null ? List.of() : EffectSlots.of(spec, args, database);
   }
 
-  /** Visits each key that a logged command writes, with the database in which it ends up. */
-  public void visitWrittenKeys(int database, byte[][] words, ObjIntConsumer<byte[]> visitor) {
+  /** Visits the keys that a logged command writes; none for an unknown command. */
+  public void visitWrittenKeys(int database, byte[][] words, WriteVisitor visitor) {
     Args args = Args.of(words);
     CommandSpec spec = table.resolve(args);
-    if (spec != null) {
+    if (spec != null && !spec.keys().isEmpty()) {
       int target = WrittenKeys.targetDatabase(spec, args, database);
-      WrittenKeys.visit(spec, args, place -> visitor.accept(words[place], target));
+      boolean removes = spec.keys().getFirst().flags().contains(KeyFlag.RM);
+      WrittenKeys.visit(spec, args, place -> visitor.key(target, words[place], removes));
     }
   }
 
