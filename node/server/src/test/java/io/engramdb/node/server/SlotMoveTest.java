@@ -110,7 +110,6 @@ class SlotMoveTest {
     }
   }
 
-  /** Waits for a number of keys in memory, hidden ones included. */
   private String moved() {
     return "-MOVED " + SLOT + " 127.0.0.1:" + target.port + "|";
   }
