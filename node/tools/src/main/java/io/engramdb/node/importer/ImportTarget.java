@@ -64,6 +64,11 @@ final class ImportTarget implements CommandTarget {
     return new ImportTarget(topology.isCluster(), shards, bySlot);
   }
 
+  /** Only for the thread that sends. */
+  CommandKeys commandKeys() {
+    return keys;
+  }
+
   /** See {@link TargetShard#holdExpiry}. */
   void holdExpiry() throws ImportException {
     for (TargetShard shard : shards) {

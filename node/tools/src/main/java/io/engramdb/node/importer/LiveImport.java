@@ -89,7 +89,7 @@ final class LiveImport implements AutoCloseable {
   private final SourceQuestions questions = new SourceQuestions();
   private final PostponedExpiries expiries = new PostponedExpiries(InstantSource.system());
   private final EarliestExpiry earliestExpiry = new EarliestExpiry(InstantSource.system());
-  private final RecentWrites recentWrites = new RecentWrites();
+  private final @Nullable RecentWrites recentWrites;
   private @Nullable KeyWriter writer;
   private @Nullable StreamPlayer player;
   private @Nullable ModuleFilter moduleFilter;
@@ -127,6 +127,7 @@ final class LiveImport implements AutoCloseable {
     this.target = target;
     this.progress = progress;
     until = job.options().until();
+    recentWrites = until == Until.CUT_OVER ? new RecentWrites(target.commandKeys()) : null;
   }
 
   ServerAddress source() {
@@ -226,7 +227,8 @@ final class LiveImport implements AutoCloseable {
 
   /** After a successful {@link #run} of a cut-over: whether a recent command wrote the key. */
   boolean hasWritten(Key key) {
-    return recentWrites.contains(databases.target(key.database()), key.bytes());
+    return Objects.requireNonNull(recentWrites)
+        .contains(databases.target(key.database()), key.bytes());
   }
 
   /** After a successful {@link #run}. */
@@ -285,7 +287,7 @@ final class LiveImport implements AutoCloseable {
             .translating(
                 (database, words) -> {
                   earliestExpiry.add(words);
-                  if (until == Until.CUT_OVER) {
+                  if (recentWrites != null) {
                     recentWrites.add(database, words);
                   }
                   List<byte[][]> replaced = inspection.apply(database, words);

@@ -29,6 +29,16 @@ final class PsyncImport {
   /** These would also affect the keys of the source's other shards. */
   private static final Set<String> FLUSHES = Set.of("FLUSHALL", "FLUSHDB", "SWAPDB");
 
+  /** What the import knows, at its end, of the data that has expiry times. */
+  private enum ExpiryOutcome {
+    /** The target lacks nothing, but the sides are not known to be equal. */
+    COMPLETE,
+    /** A comparison has found both sides equal. */
+    VERIFIED,
+    /** Only a comparison could tell whether the target has expired data too early. */
+    UNKNOWN
+  }
+
   /** The source withholds the commands of replication. */
   static final class UnavailableException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -48,7 +58,6 @@ final class PsyncImport {
   private final AtomicLong writes = new AtomicLong();
   private final PeriodicTimer checkTime = new PeriodicTimer(Duration.ofSeconds(1));
   private volatile boolean functionsChanged;
-  private boolean mayLackData;
 
   PsyncImport(ImportJob job, SourceAndTarget sides) {
     this.job = job;
@@ -84,9 +93,9 @@ final class PsyncImport {
         catchUp();
       }
       await(this::haveEnded);
-      boolean verified = checkExpiries();
+      ExpiryOutcome expiries = checkExpiries();
       confirm();
-      return result(verified);
+      return result(expiries);
     } catch (ImportException e) {
       throw afterFailover(e);
     } finally {
@@ -259,36 +268,32 @@ final class PsyncImport {
     }
   }
 
-  /**
-   * Deals with a target that may have expired data too early. Returns whether both sides are equal.
-   */
-  private boolean checkExpiries() throws IOException {
+  /** Deals with a target that may have expired data too early. */
+  private ExpiryOutcome checkExpiries() throws IOException {
     // Only a write can extend a life.
     if (writes.get() == 0 || shards.stream().noneMatch(LiveImport::mayHaveExpired)) {
-      return false;
+      return ExpiryOutcome.COMPLETE;
     }
-    if (until == Until.CUT_OVER) {
-      Predicate<Key> isWritten = key -> shards.stream().anyMatch(shard -> shard.hasWritten(key));
-      try (ExpiryRepair repair = new ExpiryRepair(job, withCurrentPrimaries(), isWritten)) {
-        return repair.run();
-      } catch (ExpiryRepair.RefusedException e) {
-        endUnverified(String.valueOf(e.getMessage()));
-      }
-    } else {
-      endUnverified("only --cut-over repairs that");
+    if (until != Until.CUT_OVER) {
+      return endUnverified("only --cut-over repairs that");
     }
-    return false;
+    Predicate<Key> isWritten = key -> shards.stream().anyMatch(shard -> shard.hasWritten(key));
+    try (ExpiryRepair repair = new ExpiryRepair(job, withCurrentPrimaries(), isWritten)) {
+      return repair.run() ? ExpiryOutcome.VERIFIED : ExpiryOutcome.COMPLETE;
+    } catch (ExpiryRepair.RefusedException e) {
+      return endUnverified(String.valueOf(e.getMessage()));
+    }
   }
 
   /** Fails if there is evidence of a loss, and otherwise warns of the risk. */
-  private void endUnverified(String reason) throws ImportException {
+  private ExpiryOutcome endUnverified(String reason) throws ImportException {
     if (shards.stream().anyMatch(LiveImport::lacksData)) {
       throw new ImportException("the target has expired data too early, and " + reason);
     }
-    mayLackData = true;
     job.warn(
         "%s, and %s; check with --verify while the writers are stopped"
             .formatted(ExpiryRepair.RISK, reason));
+    return ExpiryOutcome.UNKNOWN;
   }
 
   private void confirm() throws IOException {
@@ -314,7 +319,7 @@ final class PsyncImport {
     return failed;
   }
 
-  private ImportResult result(boolean verified) {
+  private ImportResult result(ExpiryOutcome expiries) {
     List<LiveImport.Counts> all = shards.stream().map(LiveImport::counts).toList();
     return new ImportResult(
         job.state(),
@@ -332,9 +337,9 @@ final class PsyncImport {
         job.warnings(),
         ImportResult.PSYNC,
         shardCount,
-        verified,
+        expiries == ExpiryOutcome.VERIFIED,
         job.writers().stoppedMs(),
-        mayLackData);
+        expiries == ExpiryOutcome.UNKNOWN);
   }
 
   private static long sum(List<LiveImport.Counts> all, ToLongFunction<LiveImport.Counts> count) {

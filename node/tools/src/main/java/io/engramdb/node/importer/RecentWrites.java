@@ -1,7 +1,6 @@
 package io.engramdb.node.importer;
 
 import io.engramdb.node.commands.CommandKeys;
-import io.engramdb.node.feature.Features;
 
 /**
  * The keys that the newest commands of a source's shard have written and not deleted, with the
@@ -10,8 +9,12 @@ import io.engramdb.node.feature.Features;
 final class RecentWrites {
   static final long MAX_BYTES = 8 << 20;
 
-  private final CommandKeys commands = new CommandKeys(Features.installed());
+  private final CommandKeys commands;
   private final KeySet keys = new KeySet(MAX_BYTES);
+
+  RecentWrites(CommandKeys commands) {
+    this.commands = commands;
+  }
 
   void add(int database, byte[][] words) {
     commands.visitWrittenKeys(database, words, this::record);

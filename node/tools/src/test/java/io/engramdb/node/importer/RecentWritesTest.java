@@ -4,11 +4,13 @@ import static io.engramdb.node.replication.SourceLink.ascii;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.commands.CommandKeys;
+import io.engramdb.node.feature.Features;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class RecentWritesTest {
-  private final RecentWrites writes = new RecentWrites();
+  private final RecentWrites writes = new RecentWrites(new CommandKeys(Features.installed()));
 
   @Test
   void itKnowsOnlyTheKeysThatACommandWrites() {
