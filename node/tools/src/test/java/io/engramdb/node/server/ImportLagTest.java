@@ -161,6 +161,20 @@ class ImportLagTest {
   }
 
   @Test
+  void aUserThatMayNotCompareIsWarnedIfNoLossIsSeen() throws Exception {
+    startRedis();
+    run("ACL SETUSER mover on >secret +psync +replconf +ping +info +client");
+    login = "mover:secret@";
+    ImportProcess work = startLagging("--cut-over", "-o", "json");
+    run("SET brief v PX 1", "SET lasting v");
+    target.call("CLIENT", "UNPAUSE");
+    String result = work.done();
+    assertEquals("v", target.call("GET", "lasting"));
+    assertTrue(result.contains("be compared") && result.contains("check with --verify"), result);
+    assertTrue(result.replaceAll("\\s", "").contains("\"mayLackData\":true"), result);
+  }
+
+  @Test
   void anImportThatDoesNotCompareFailsAfterALossAndCanBeResumed() throws Exception {
     startRedis();
     String error = lagBehind("--until-caught-up").failed();
