@@ -94,6 +94,7 @@ final class CommitFeed implements LogListener {
   private final @Nullable ReplayPrefetch prefetch;
   private final ReplaySlice slice;
   private volatile boolean discarded;
+  private boolean pollsPacer;
 
   /** From an election to its end. A successor replays at full speed, because clients wait. */
   private volatile boolean elected;
@@ -242,7 +243,8 @@ final class CommitFeed implements LogListener {
       if (slice.isFull()) {
         return;
       }
-      Queued next = queue.isEmpty() || awaitsColdValues() ? null : queue.poll();
+      Queued next =
+          queue.isEmpty() || awaitsCollector() || awaitsColdValues() ? null : queue.poll();
       if (next == null) {
         return;
       }
@@ -270,6 +272,21 @@ final class CommitFeed implements LogListener {
 
   private void nextSlice() {
     slice.reset();
+    drain();
+  }
+
+  /** A full queue, once applied, would take the room that the pacer has left for marking. */
+  private boolean awaitsCollector() {
+    boolean waits = delaysAppends() && queue.peek() instanceof Queued next && next.bytes() > 0;
+    if (waits && !pollsPacer) {
+      pollsPacer = true;
+      scheduler.scheduleMicros(this::pollPacer, PACER_POLL_NANOS / 1000);
+    }
+    return waits;
+  }
+
+  private void pollPacer() {
+    pollsPacer = false;
     drain();
   }
 

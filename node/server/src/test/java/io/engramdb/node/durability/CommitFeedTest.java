@@ -1,7 +1,9 @@
 package io.engramdb.node.durability;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.HeapPacer;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.sim.ManualScheduler;
 import io.engramdb.txlog.api.RecordKind;
@@ -13,6 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** A timer stands for one iteration of the event loop, which also serves sockets and tasks. */
 class CommitFeedTest {
+  private static final long HEAP_BYTES = 1L << 30;
+
+  private final MemoryBudget budget = new MemoryBudget(HEAP_BYTES);
   private final ManualScheduler scheduler = new ManualScheduler(0);
   private final List<Long> delivered = new ArrayList<>();
 
@@ -40,6 +45,32 @@ class CommitFeedTest {
     assertEquals(List.of(12), countsAfterEachIteration(12));
   }
 
+  @Test
+  void queuedRecordsWaitForTheCollector() {
+    commit(3, new byte[10], 0);
+    HeapPacer pacer = delayWrites();
+    scheduler.runReady();
+    assertTrue(delivered.isEmpty() || !pacer.delaysWrites(), "applied during the delay");
+    pacer.collected(0, HEAP_BYTES);
+    scheduler.advance(2);
+    scheduler.runTimers();
+    assertEquals(List.of(0L, 1L, 2L), delivered);
+  }
+
+  @Test
+  void thePrimarysOwnCommitsDoNotWaitForTheCollector() {
+    commit(3, null, 0);
+    delayWrites();
+    assertEquals(List.of(3), countsAfterEachIteration(3));
+  }
+
+  private HeapPacer delayWrites() {
+    HeapPacer pacer = budget.pacer();
+    pacer.collected(0, HEAP_BYTES);
+    pacer.collected(HEAP_BYTES, HEAP_BYTES);
+    return pacer;
+  }
+
   private void commit(int count, byte[] payload, long msPerRecord) {
     CommitFeed.Handler handler =
         (CommitFeed.Handler)
@@ -52,7 +83,7 @@ class CommitFeedTest {
                   scheduler.advance(msPerRecord);
                   return null;
                 });
-    CommitFeed feed = new CommitFeed(scheduler, handler, _ -> {}, new MemoryBudget(1L << 30), null);
+    CommitFeed feed = new CommitFeed(scheduler, handler, _ -> {}, budget, null);
     for (int index = 0; index < count; index++) {
       feed.onCommitted(1, index, 1, index, RecordKind.DATA, payload, payload == null);
     }
