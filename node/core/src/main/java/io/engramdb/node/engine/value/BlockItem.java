@@ -19,6 +19,16 @@ final class BlockItem {
     return item instanceof byte[][] arrays && index + 1 < arrays.length ? arrays[index + 1] : null;
   }
 
+  static int textCount(Object item) {
+    int count = 0;
+    if (item instanceof byte[][] arrays) {
+      for (int i = 1; i < arrays.length; i++) {
+        count += arrays[i] == null ? 0 : 1;
+      }
+    }
+    return count;
+  }
+
   static Object withBlock(Object item, byte[] block) {
     if (item instanceof byte[][] arrays) {
       arrays[0] = block;

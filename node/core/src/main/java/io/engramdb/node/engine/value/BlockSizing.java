@@ -13,7 +13,10 @@ final class BlockSizing {
   /** Nor does a step exceed this part of the collection, as estimated from that block. */
   private static final int STEP_DIVISOR = 32;
 
-  /** The spare room per element is less than an object for that element would add. */
+  /**
+   * The spare room per element is less than an object for that element would add. A separate text
+   * keeps its object, and therefore cancels one element's share.
+   */
   private static final int SPARE_BYTES_PER_MEMBER = 8;
 
   private static final int SPARE_BYTES_PER_FIELD = 20;
@@ -46,13 +49,15 @@ final class BlockSizing {
     return HeapSize.roomOf(usedBytes + (int) Math.min(allowedBytes, missingBytes));
   }
 
-  /** The length after another change: the present one if that is within bounds. */
+  /** The length for a {@link BlockItem} after another change: the present one if within bounds. */
   static int forChange(
-      int length, int usedBytes, int slots, int slotBytes, int elements, boolean isHash) {
+      Object item, int usedBytes, int slots, int slotBytes, int elements, boolean isHash) {
+    int length = BlockItem.block(item).length;
+    int shares = Math.max(0, slots - 1 - BlockItem.textCount(item));
     int spare =
         Math.min(
             (usedBytes - slots * slotBytes) / SPARE_DIVISOR,
-            (slots - 1) * (isHash ? SPARE_BYTES_PER_FIELD : SPARE_BYTES_PER_MEMBER));
+            shares * (isHash ? SPARE_BYTES_PER_FIELD : SPARE_BYTES_PER_MEMBER));
     if (length >= usedBytes && length <= withRoomToGrow(usedBytes, slots, elements) + spare) {
       return length;
     }

@@ -260,7 +260,7 @@ final class ElementStore {
     } else if (usedBytes > block.length) {
       length = HeapSize.roomOf(usedBytes);
     } else {
-      length = BlockSizing.forChange(block.length, usedBytes, slots, slotBytes, elements, isHash);
+      length = BlockSizing.forChange(item(id), usedBytes, slots, slotBytes, elements, isHash);
     }
     hasShrunk = false;
     if (length != block.length) {
@@ -403,7 +403,7 @@ final class ElementStore {
     byte[] block = block(id);
     int slots = slotsAround(id);
     int usedBytes = ElementBlock.usedBytes(block, slots * slotBytes) + addedBytes;
-    int length = BlockSizing.forChange(block.length, usedBytes, slots, slotBytes, size, isHash);
+    int length = BlockSizing.forChange(item(id), usedBytes, slots, slotBytes, size, isHash);
     return length == block.length ? block : resizeBlock(id, slots * slotBytes, length);
   }
 

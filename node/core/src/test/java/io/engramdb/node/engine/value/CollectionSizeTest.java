@@ -49,6 +49,14 @@ class CollectionSizeTest {
         () -> shape + ", " + left + " left: " + now + " > " + before + ", -Dseed=" + seed);
   }
 
+  private void empty(CollectionModel model, String shape) {
+    for (String name : model.items.keySet().stream().skip(1).toList()) {
+      isNoLargerThanBefore(model, shape + ", being emptied");
+      model.remove(name);
+    }
+    isNoLargerThanBefore(model, shape + ", emptied");
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"HASH", "SET", "SORTED_SET"})
   void noShapeIsLargerThanInRelease04(ValueType type) throws Exception {
@@ -66,12 +74,24 @@ class CollectionSizeTest {
         }
         isNoLargerThanBefore(model, shape + ", overwritten");
         churn(model, count, lengths, random);
-        for (String name : model.items.keySet().stream().skip(1).toList()) {
-          isNoLargerThanBefore(model, shape + ", being emptied");
-          model.remove(name);
-        }
-        isNoLargerThanBefore(model, shape + ", emptied");
+        empty(model, shape);
       }
+    }
+  }
+
+  /** Few elements here lie in their block, and the former table is full at 64 and 128. */
+  @ParameterizedTest
+  @EnumSource(names = {"HASH", "SET", "SORTED_SET"})
+  void aShrinkingCollectionOfMostlyLongTextsIsNoLargerThanInRelease04(ValueType type) {
+    for (long fixedSeed = 0; fixedSeed < 150; fixedSeed++) {
+      Random fixed = new Random(fixedSeed);
+      int[] lengths = {240 + fixed.nextInt(10), 270 + fixed.nextInt(60)};
+      CollectionModel model = new CollectionModel(type);
+      for (int i = 0; i < 129; i++) {
+        put(model, i, lengths, fixed);
+      }
+      churn(model, 129, lengths, fixed);
+      empty(model, "collection " + fixedSeed);
     }
   }
 
