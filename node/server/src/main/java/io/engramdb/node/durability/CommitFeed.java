@@ -96,8 +96,12 @@ final class CommitFeed implements LogListener {
   private volatile boolean discarded;
   private boolean pollsPacer;
 
-  /** From an election to its end. A successor replays at full speed, because clients wait. */
-  private volatile boolean elected;
+  /**
+   * The term won, until the shard has heard of its end; otherwise 0. Meanwhile no record waits for
+   * the collector: clients wait for a successor, and a primary must learn at once that another
+   * member has written.
+   */
+  private final AtomicLong electedTerm = new AtomicLong();
 
   CommitFeed(
       ShardScheduler scheduler,
@@ -161,7 +165,7 @@ final class CommitFeed implements LogListener {
 
   @Override
   public boolean delaysAppends() {
-    return pacer.delaysWrites() && !elected && !discarded;
+    return pacer.delaysWrites() && electedTerm.get() == 0 && !discarded;
   }
 
   private int cost(int payloadBytes) {
@@ -193,7 +197,7 @@ final class CommitFeed implements LogListener {
   public void onElected(long term) {
     // The election's time is that of this call, not of when the shard hears of it.
     long electedNanos = scheduler.nanoTime();
-    elected = true;
+    electedTerm.set(term);
     put(to -> to.elected(term, electedNanos));
   }
 
@@ -204,8 +208,11 @@ final class CommitFeed implements LogListener {
 
   @Override
   public void onLeadershipLost(long term) {
-    elected = false;
-    put(to -> to.leadershipLost(term));
+    put(
+        to -> {
+          electedTerm.compareAndSet(term, 0);
+          to.leadershipLost(term);
+        });
   }
 
   @Override

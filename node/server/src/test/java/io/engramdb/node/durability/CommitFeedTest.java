@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.engramdb.node.base.HeapPacer;
+import io.engramdb.node.base.HeapPressure;
 import io.engramdb.node.base.MemoryBudget;
 import io.engramdb.node.sim.ManualScheduler;
 import io.engramdb.txlog.api.RecordKind;
@@ -64,29 +65,65 @@ class CommitFeedTest {
     assertEquals(List.of(3), countsAfterEachIteration(3));
   }
 
+  @Test
+  void aPrimaryHearsOfAnotherMembersRecordAtOnce() {
+    CommitFeed feed = feed(0);
+    feed.onElected(1);
+    scheduler.runReady();
+    feed.onCommitted(2, 0, 2, 0, RecordKind.DATA, new byte[10], false);
+    feed.onLeadershipLost(1);
+    delayWrites();
+    scheduler.runReady();
+    assertEquals(List.of(0L), delivered);
+  }
+
+  @Test
+  void aFormerPrimaryWaitsForTheCollector() {
+    CommitFeed feed = feed(0);
+    feed.onElected(1);
+    feed.onLeadershipLost(1);
+    scheduler.runReady();
+    HeapPacer pacer = delayWrites();
+    assertTrue(feed.delaysAppends() || !pacer.delaysWrites());
+  }
+
+  @Test
+  void aMemberThatIsElectedAgainDoesNotWaitForTheCollector() {
+    CommitFeed feed = feed(0);
+    feed.onElected(1);
+    feed.onLeadershipLost(1);
+    feed.onCommitted(2, 0, 2, 0, RecordKind.DATA, new byte[10], false);
+    feed.onElected(3);
+    delayWrites();
+    scheduler.runReady();
+    assertEquals(List.of(0L), delivered);
+  }
+
   private HeapPacer delayWrites() {
-    HeapPacer pacer = budget.pacer();
-    pacer.collected(0, HEAP_BYTES);
-    pacer.collected(HEAP_BYTES, HEAP_BYTES);
-    return pacer;
+    return HeapPressure.delayWrites(budget.pacer());
   }
 
   private void commit(int count, byte[] payload, long msPerRecord) {
+    CommitFeed feed = feed(msPerRecord);
+    for (int index = 0; index < count; index++) {
+      feed.onCommitted(1, index, 1, index, RecordKind.DATA, payload, payload == null);
+    }
+  }
+
+  private CommitFeed feed(long msPerRecord) {
     CommitFeed.Handler handler =
         (CommitFeed.Handler)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {CommitFeed.Handler.class},
                 (_, method, arguments) -> {
-                  assertEquals("committed", method.getName());
-                  delivered.add((Long) arguments[1]);
-                  scheduler.advance(msPerRecord);
+                  if (method.getName().equals("committed")) {
+                    delivered.add((Long) arguments[1]);
+                    scheduler.advance(msPerRecord);
+                  }
                   return null;
                 });
-    CommitFeed feed = new CommitFeed(scheduler, handler, _ -> {}, budget, null);
-    for (int index = 0; index < count; index++) {
-      feed.onCommitted(1, index, 1, index, RecordKind.DATA, payload, payload == null);
-    }
+    return new CommitFeed(scheduler, handler, _ -> {}, budget, null);
   }
 
   private List<Integer> countsAfterEachIteration(int total) {

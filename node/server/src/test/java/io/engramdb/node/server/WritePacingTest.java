@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.engramdb.node.base.HeapPacer;
+import io.engramdb.node.base.HeapPressure;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -13,8 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Primary and replicas wait while their heap fills too fast, and then go on by themselves. */
 @Tag("cluster")
 class WritePacingTest {
-  private static final long HEAP_BYTES = 1L << 30;
-
   @Test
   void aWriteRunsOnlyAfterTheDelay(@TempDir Path root) throws Exception {
     try (TestCluster cluster = new TestCluster(root)) {
@@ -35,11 +34,6 @@ class WritePacingTest {
   }
 
   private static HeapPacer exhaustHeap(TestNode node) throws Exception {
-    HeapPacer pacer = node.onShard(shard -> shard.memory().budget().pacer());
-    synchronized (pacer) {
-      pacer.collected(0, HEAP_BYTES);
-      pacer.collected(HEAP_BYTES, HEAP_BYTES);
-    }
-    return pacer;
+    return HeapPressure.delayWrites(node.onShard(shard -> shard.memory().budget().pacer()));
   }
 }
