@@ -9,7 +9,9 @@ import org.jspecify.annotations.NullMarked;
  * only after marking, and otherwise falls back to a full collection, which also stops reads.
  *
  * <p>The heap's free room may halve at once, and from there shrink by a factor of e in the time
- * that marking usually takes. A heap that is full but does not grow delays nothing. Any thread.
+ * that marking usually takes. Marking can take many times as long on busy CPUs, so in the last part
+ * of the heap even slow growth is delayed. A heap that is full but does not grow delays nothing.
+ * Any thread.
  */
 @NullMarked
 public final class HeapPacer {
@@ -18,6 +20,12 @@ public final class HeapPacer {
 
   /** The smallest young generation, and the regions that a mixed collection copies into. */
   private static final long COLLECTOR_BYTES = 32 << 20;
+
+  /** The last part of the heap, which a full node does not reach while the collector keeps up. */
+  private static final double LAST_PART = 0.075;
+
+  /** There, using up the free bytes costs this many times the usual time of marking. */
+  private static final int LAST_PART_MARKINGS = 5;
 
   private static final long MIN_ROOM_BYTES = 1 << 20;
   private static final long MIN_MARKING_NANOS = 1_000_000_000;
@@ -31,6 +39,7 @@ public final class HeapPacer {
   private double recentRoomBytes;
 
   private long collectedNanos;
+  private long previousOldBytes;
 
   public HeapPacer(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -46,10 +55,17 @@ public final class HeapPacer {
     recentRoomBytes =
         Math.max(roomBytes, recentRoomBytes * Math.exp((collectedNanos - now) / markingNanos));
     collectedNanos = now;
-    long delayNanos = (long) (markingNanos * Math.log(recentRoomBytes / 2 / roomBytes));
-    if (delayNanos <= 0) {
+    long growthBytes = oldBytes - previousOldBytes;
+    previousOldBytes = oldBytes;
+    double markings = Math.log(recentRoomBytes / 2 / roomBytes);
+    double freeBytes = (double) Math.max(MIN_ROOM_BYTES, heapBytes - oldBytes);
+    if (freeBytes < LAST_PART * (double) heapBytes) {
+      markings = Math.max(markings, LAST_PART_MARKINGS * (double) growthBytes / freeBytes);
+    }
+    long delayNanos = (long) (markingNanos * markings);
+    if (delayNanos <= 0 && growthBytes < 0) {
       resumeNanos.set(NOT_DELAYED);
-    } else if (!delaysWrites()) {
+    } else if (delayNanos > 0 && !delaysWrites()) {
       // Reads cause collections too, and must not prolong a delay without end.
       delays.incrementAndGet();
       resumeNanos.set(now + Math.min(delayNanos, MAX_DELAY_NANOS));

@@ -40,6 +40,27 @@ class HeapPacerTest {
   }
 
   @Test
+  void slowGrowthIsDelayedInTheLastPartOfTheHeap() {
+    for (int oldMb = 600; oldMb <= 646; oldMb += 2) {
+      collectAfter(150, oldMb);
+    }
+    assertEquals(0, pacer.delays());
+    for (int oldMb = 648; oldMb <= 690; oldMb += 2) {
+      collectAfter(5_000, oldMb);
+      collectAfter(0, oldMb);
+      assertTrue(awaitResume() > MAX_DELAY_MS / 2, "at " + oldMb + " MB");
+    }
+  }
+
+  @Test
+  void littleGrowthInTheLastPartIsDelayedLittle() {
+    collectAfter(0, 660);
+    nowMs += 1_000;
+    pacer.collected((660 << 20) + (40 << 10), HEAP_MB << 20);
+    assertEquals(5, awaitResume());
+  }
+
+  @Test
   void freedRegionsEndADelayAtOnce() {
     collectAfter(0, 500);
     collectAfter(1, 660);

@@ -435,9 +435,10 @@ final class SnapshotRun {
     return walk.shown();
   }
 
-  /** Whether the disk is behind. */
+  /** Whether the disk is behind, or the collector needs the CPU. */
   private boolean mustPause() {
-    return broken == null && stream.waitingBytes() > pauseAtBytes;
+    return broken == null
+        && (stream.waitingBytes() > pauseAtBytes || memory.budget().pacer().delaysWrites());
   }
 
   /** Bytes so far, what stands in the encoder included. */

@@ -14,4 +14,9 @@ public final class HeapPressure {
     }
     return pacer;
   }
+
+  /** Ends the delay. */
+  public static void release(HeapPacer pacer) {
+    pacer.collected(0, HEAP_BYTES);
+  }
 }

@@ -16,9 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A timer stands for one iteration of the event loop, which also serves sockets and tasks. */
 class CommitFeedTest {
-  private static final long HEAP_BYTES = 1L << 30;
-
-  private final MemoryBudget budget = new MemoryBudget(HEAP_BYTES);
+  private final MemoryBudget budget = new MemoryBudget(1L << 30);
   private final ManualScheduler scheduler = new ManualScheduler(0);
   private final List<Long> delivered = new ArrayList<>();
 
@@ -52,7 +50,7 @@ class CommitFeedTest {
     HeapPacer pacer = delayWrites();
     scheduler.runReady();
     assertTrue(delivered.isEmpty() || !pacer.delaysWrites(), "applied during the delay");
-    pacer.collected(0, HEAP_BYTES);
+    HeapPressure.release(pacer);
     scheduler.advance(2);
     scheduler.runTimers();
     assertEquals(List.of(0L, 1L, 2L), delivered);

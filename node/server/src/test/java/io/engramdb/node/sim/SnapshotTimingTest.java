@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.engramdb.node.base.HeapPacer;
+import io.engramdb.node.base.HeapPressure;
 import io.engramdb.node.command.SnapshotStatus;
 import io.engramdb.node.shard.ShardState;
 import io.engramdb.txlog.sim.SimOptions;
@@ -125,6 +127,18 @@ class SnapshotTimingTest {
     world.runFor(15);
     assertTrue(status(primary).shownKeys() < keys / 2, status(primary).toString());
     world.runFor(5_000);
+  }
+
+  @Test
+  void theWalkWaitsForTheCollector() {
+    start(0).call("SET", "key", "value");
+    world.runFor(1_000);
+    HeapPacer pacer = HeapPressure.delayWrites(primary.shard().memory().budget().pacer());
+    beginSnapshot();
+    world.runFor(15);
+    assertTrue(status(primary).shownKeys() == 0 || !pacer.delaysWrites(), "walked in the delay");
+    HeapPressure.release(pacer);
+    assertTrue(world.runUntil(() -> status(primary).saves() == 1, 5_000));
   }
 
   private void beginSnapshot() {
