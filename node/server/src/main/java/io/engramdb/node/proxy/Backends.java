@@ -85,6 +85,17 @@ final class Backends {
     return false;
   }
 
+  /** Whether the request is unsent, and no link to its primary is ready or being opened. */
+  boolean lacksLink(Request request) {
+    Route route = request.route(endpoint.routes());
+    return request.isUnsent()
+        && (route == null
+            || all.stream()
+                .filter(each -> each.route.shard().equals(route.shard()))
+                .filter(each -> each.end == null && !each.replaced)
+                .noneMatch(each -> !each.attached || each.isReady()));
+  }
+
   /** Returns the backend of the endpoint's own shard, if the client has one. */
   @Nullable Backend local() {
     for (int i = 0; i < all.size(); i++) {

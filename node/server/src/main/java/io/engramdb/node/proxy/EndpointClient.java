@@ -36,8 +36,8 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
   /** Replaces OUTPUT_BYTES while the {@link MemoryPolicy} finds replies scarce. */
   private static final int LEAST_OUTPUT_BYTES = 8 << 10;
 
-  /** A request that waits longer than this is not just waiting for a new link. */
-  private static final long CONNECT_MS = 100;
+  /** For so long, the blocking request of a client that has closed may wait for a primary. */
+  private static final long CLOSED_WAIT_MS = 100;
 
   private final EndpointService endpoint;
   private final Connection connection;
@@ -568,7 +568,9 @@ final class EndpointClient implements RequestHandler, MemoryQueues.Waiter {
       return;
     }
     boolean delayed =
-        barrier.waitingSinceMs != 0 && endpoint.nowMs() - barrier.waitingSinceMs > CONNECT_MS;
+        barrier.waitingSinceMs != 0
+            && endpoint.nowMs() - barrier.waitingSinceMs > CLOSED_WAIT_MS
+            && barrier.parts.stream().anyMatch(dispatcher.backends::lacksLink);
     if (barrier.deadlineMs != 0 || delayed) {
       abort();
       return;

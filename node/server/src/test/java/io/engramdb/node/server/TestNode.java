@@ -1,5 +1,6 @@
 package io.engramdb.node.server;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -222,6 +224,16 @@ public final class TestNode implements MemberExit {
     return CompletableFuture.supplyAsync(
             () -> task.apply(shard().durable().shard()), shard().scheduler()::execute)
         .join();
+  }
+
+  /** Keeps the shard's thread busy, from its next task on. */
+  CompletableFuture<Void> stall(Duration duration) {
+    return CompletableFuture.runAsync(
+        () ->
+            new CompletableFuture<>()
+                .completeOnTimeout("", duration.toMillis(), MILLISECONDS)
+                .join(),
+        shard().scheduler()::execute);
   }
 
   /** Returns when the shard has run the timers that are due within that time. */

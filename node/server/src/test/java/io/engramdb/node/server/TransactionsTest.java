@@ -10,10 +10,12 @@ import io.engramdb.node.net.RespSocket;
 import io.engramdb.testing.SharedFixture;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests across three shards. Node 0 has the key b, node 1 has c, and node 2 has a and d. */
 @Tag("cluster")
@@ -105,6 +109,36 @@ class TransactionsTest {
     assertEquals("*2|$1|c|$3|job|", client.reply());
     assertEquals("", client.rest());
     check(other, "RPUSH c next; LLEN c", ":1|:1|");
+  }
+
+  /** Node 1 delays the pop, and node 2 the link that carries the request. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aClientThatHasClosedItsSideGetsTheElementOfASlowPop(int slowNode) throws Exception {
+    check(other, "RPUSH c job", ":1|");
+    CompletableFuture<?> stall = cluster.node(slowNode).stall(Duration.ofMillis(400));
+    client.send("BLPOP a b c 0\r\n");
+    client.halfClose();
+    assertEquals("*2|$1|c|$3|job|", client.reply());
+    stall.get();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SUNIONSTORE c a b",
+        "ZUNIONSTORE c 2 a b",
+        "SORT a ALPHA BY b* STORE c",
+        "COPY a c"
+      })
+  void aSlowRequestThatSetsNoTtlRunsOnce(String request) throws Exception {
+    check(client, "SADD a x; SADD b y; CONFIG RESETSTAT", ":1|:1|+OK|");
+    CompletableFuture<?> stall = cluster.node(2).stall(Duration.ofMillis(200));
+    checkContains(client, request + "; EXISTS c", "|:1|");
+    stall.get();
+    for (int node = 0; node < 3; node++) {
+      checkContains(cluster.direct(node), "INFO everything", "transactions_restarts:0");
+    }
   }
 
   @Test
