@@ -179,7 +179,9 @@ final class DumpCommands implements CommandFamily {
     }
     Value value = decode(cx, args);
     byte[] older = NewerPayloads.forLog(payloadOf(args), value, cx.memory());
-    long expireAtMs = expiry(ttlMs, options.absoluteAt > 0, cx.nowMs());
+    // A slow transaction across shards runs again if it has read the clock.
+    long expireAtMs =
+        ttlMs == 0 ? Entry.NO_EXPIRY : expiry(ttlMs, options.absoluteAt > 0, cx.nowMs());
     if (present != null) {
       cx.db().remove(present);
     }
@@ -207,9 +209,6 @@ final class DumpCommands implements CommandFamily {
 
   /** A time beyond the end of all times is as good as that end. */
   private static long expiry(long ttlMs, boolean absolute, long nowMs) {
-    if (ttlMs == 0) {
-      return Entry.NO_EXPIRY;
-    }
     return absolute || ttlMs > Long.MAX_VALUE - nowMs ? ttlMs : nowMs + ttlMs;
   }
 
