@@ -65,7 +65,10 @@ class LastSnapshotScenario {
   void aWriteAfterAnExpiredPauseIsInTheLastSnapshot() throws Exception {
     String store = "file:" + temp.resolve("store");
     try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
-      cluster.run("up --single-node --snapshot-store " + store + " --port " + cluster.port());
+      // A daily snapshot would be taken for that of the command.
+      cluster.run(
+          "up --single-node --set snapshot-window= --snapshot-store %s --port %d"
+              .formatted(store, cluster.port()));
       try (RespClient client = RespClient.connect(cluster.endpoint(), Cluster.HEAL_LIMIT)) {
         // The command then needs a while to publish the snapshot.
         assertEquals(20_000_001, client.call("SETRANGE", "large", "20000000", "x").number());
