@@ -65,10 +65,8 @@ class LastSnapshotScenario {
   void aWriteAfterAnExpiredPauseIsInTheLastSnapshot() throws Exception {
     String store = "file:" + temp.resolve("store");
     try (ManagedCluster cluster = new ManagedCluster(temp.resolve("cluster"))) {
-      // A daily snapshot would be taken for that of the command.
-      cluster.run(
-          "up --single-node --set snapshot-window= --snapshot-store %s --port %d"
-              .formatted(store, cluster.port()));
+      // Without a window, no daily snapshot can be mistaken for that of the command.
+      cluster.up("--single-node --set snapshot-window= --snapshot-store " + store);
       try (RespClient client = RespClient.connect(cluster.endpoint(), Cluster.HEAL_LIMIT)) {
         // The command then needs a while to publish the snapshot.
         assertEquals(20_000_001, client.call("SETRANGE", "large", "20000000", "x").number());
