@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -148,6 +149,43 @@ public final class ReplicaFeeds implements AutoCloseable {
             KeyedState.allOf(durable.shard().keyspaces()));
   }
 
+  /** Starts to wait for the replicas of a shard that accepts no more writes. Shard thread only. */
+  public FeedDrain drain() {
+    return new FeedDrain(this::settledIndex, this::isDelivered, scheduler::nanoTime);
+  }
+
+  private OptionalLong settledIndex() {
+    return durable.shard().isDrained()
+        ? OptionalLong.of(durable.appliedIndex())
+        : OptionalLong.empty();
+  }
+
+  private boolean isDelivered(long index) {
+    return served.entrySet().stream()
+        .allMatch(each -> isDelivered(each.getKey(), each.getValue(), index));
+  }
+
+  private boolean isDelivered(ClientState state, ReplicaFeed feed, long index) {
+    ConnectedClient client = sessions.find(state.id);
+    if (client == null) {
+      return true;
+    }
+    ReplicaState replica = Objects.requireNonNull(state.replica);
+    // A server announces a port and acknowledges its offset. A tool may only read.
+    return replica.listeningPort > 0 || replica.acknowledgedMs > 0
+        ? hasAcknowledged(replica, feed, index)
+        : replica.sentIndex >= index && client.outputBytes() == 0;
+  }
+
+  /** Asks a replica that has not acknowledged the index for its offset. */
+  private static boolean hasAcknowledged(ReplicaState replica, ReplicaFeed feed, long index) {
+    if (replica.acknowledgedMs > 0 && feed.indexAt(replica.acknowledgedOffset) >= index) {
+      return true;
+    }
+    feed.askForOffset();
+    return false;
+  }
+
   /** Ends the connections of all who replicate from here. Shard thread only. */
   public void leave() {
     sessions.kill(each -> served.containsKey(each.state()));
@@ -165,11 +203,8 @@ public final class ReplicaFeeds implements AutoCloseable {
         // An importing shard keeps only some of the writes.
         continue;
       }
-      ReplicaFeed feed = each.getValue();
-      if (said.acknowledgedMs > 0 && feed.indexAt(said.acknowledgedOffset) >= index) {
+      if (hasAcknowledged(said, each.getValue(), index)) {
         copies++;
-      } else {
-        feed.askForOffset();
       }
     }
     return copies;

@@ -9,6 +9,7 @@ import io.engramdb.node.shard.ShardState;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ public final class Follower implements AutoCloseable {
 
     /** The address to report to the source; the host may be empty. Any thread. */
     Endpoint announced();
+
+    /** Starts to wait until the external replicas have all writes; the result polls that wait. */
+    BooleanSupplier drainReplicas();
 
     /**
      * Leaves those who replicate from here: they begin anew once the data here are whole again. Two
@@ -43,6 +47,11 @@ public final class Follower implements AutoCloseable {
 
   /** Ended by a rollback. Its successor must pause, or it would copy and roll back in a loop. */
   private @Nullable Following rolledBack;
+
+  private @Nullable Drain drain;
+
+  /** The wait for the external replicas, before the source of this version is followed. */
+  private record Drain(long version, BooleanSupplier isOver) {}
 
   /** One server that is followed. */
   private record Following(BatchRunner runner, SourceReader reader, Thread thread) {}
@@ -68,9 +77,18 @@ public final class Follower implements AutoCloseable {
     if (!source.isDecided()) {
       followConfigured();
     }
-    if (source.exists()) {
+    if (source.exists() && (source.isReached() || replicasAreDrained(source))) {
+      drain = null;
       begin(source);
     }
+  }
+
+  private boolean replicasAreDrained(ReplicationSource source) {
+    if (drain == null || drain.version != source.version()) {
+      shard.endWaits();
+      drain = new Drain(source.version(), node.drainReplicas());
+    }
+    return drain.isOver.getAsBoolean();
   }
 
   private void followConfigured() {

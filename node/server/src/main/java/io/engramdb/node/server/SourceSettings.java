@@ -7,6 +7,7 @@ import io.engramdb.node.replication.Follower;
 import io.engramdb.node.replication.ServerAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What this node is to who follows another server for it. */
@@ -47,6 +48,11 @@ record SourceSettings(Configuration configuration, ReplicaFeeds replicas) implem
   public Endpoint announced() {
     return AnnounceSettings.asReplica(
         configuration, new Endpoint("", (int) configuration.number("port")));
+  }
+
+  @Override
+  public BooleanSupplier drainReplicas() {
+    return replicas.drain()::poll;
   }
 
   @Override
