@@ -221,19 +221,21 @@ public final class TestNode implements MemberExit {
 
   /** Runs a task on the shard thread, and waits for its result. */
   <T> T onShard(Function<Shard, T> task) {
+    return submit(task).join();
+  }
+
+  private <T> CompletableFuture<T> submit(Function<Shard, T> task) {
     return CompletableFuture.supplyAsync(
-            () -> task.apply(shard().durable().shard()), shard().scheduler()::execute)
-        .join();
+        () -> task.apply(shard().durable().shard()), shard().scheduler()::execute);
   }
 
   /** Keeps the shard's thread busy, from its next task on. */
   CompletableFuture<Void> stall(Duration duration) {
-    return CompletableFuture.runAsync(
-        () ->
-            new CompletableFuture<>()
-                .completeOnTimeout("", duration.toMillis(), MILLISECONDS)
-                .join(),
-        shard().scheduler()::execute);
+    return submit(
+        _ ->
+            new CompletableFuture<Void>()
+                .completeOnTimeout(null, duration.toMillis(), MILLISECONDS)
+                .join());
   }
 
   /** Returns when the shard has run the timers that are due within that time. */
