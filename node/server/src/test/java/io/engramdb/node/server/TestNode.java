@@ -246,9 +246,11 @@ public final class TestNode implements MemberExit {
   }
 
   void runOnShard(Consumer<Shard> task) {
-    CompletableFuture.runAsync(
-            () -> task.accept(shard().durable().shard()), shard().scheduler()::execute)
-        .join();
+    onShard(
+        shard -> {
+          task.accept(shard);
+          return true;
+        });
   }
 
   boolean exportsSlots() {
