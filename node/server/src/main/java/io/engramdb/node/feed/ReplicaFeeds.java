@@ -26,14 +26,11 @@ import io.engramdb.snapshot.store.SnapshotManifest;
 import io.engramdb.txlog.api.TxLog;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,7 +55,6 @@ public final class ReplicaFeeds implements AutoCloseable {
 
   private static final int LOOK_AGAIN_MS = 2;
   private static final long MS_PER_SECOND = 1000;
-  private static final int ID_DIGITS = 40;
 
   private final Configuration configuration;
   private final SnapshotSettings snapshots;
@@ -68,7 +64,6 @@ public final class ReplicaFeeds implements AutoCloseable {
   private final Features features;
   private final ShardScheduler scheduler;
   private final ShardQuestion shard;
-  private final SecureRandom random = new SecureRandom();
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
   /** Who is served; shard thread only. */
@@ -127,7 +122,7 @@ public final class ReplicaFeeds implements AutoCloseable {
                 replica.takesLogIndex,
                 replica.takesSlots,
                 filter(replica.slotFilter)),
-            newId(),
+            ReplicationIds.create(genesis.incarnation(), keyspaces.source().replicationId()),
             Workers.SYSTEM);
     Thread thread =
         Thread.ofPlatform()
@@ -149,41 +144,11 @@ public final class ReplicaFeeds implements AutoCloseable {
             KeyedState.allOf(durable.shard().keyspaces()));
   }
 
-  /** Starts to wait for the replicas of a shard that accepts no more writes. Shard thread only. */
-  public FeedDrain drain() {
-    return new FeedDrain(this::settledIndex, this::isDelivered, scheduler::nanoTime);
-  }
-
-  private OptionalLong settledIndex() {
-    return durable.shard().isDrained()
-        ? OptionalLong.of(durable.appliedIndex())
-        : OptionalLong.empty();
-  }
-
-  private boolean isDelivered(long index) {
-    return served.entrySet().stream()
-        .allMatch(each -> isDelivered(each.getKey(), each.getValue(), index));
-  }
-
-  private boolean isDelivered(ClientState state, ReplicaFeed feed, long index) {
-    ConnectedClient client = sessions.find(state.id);
-    if (client == null) {
-      return true;
-    }
-    ReplicaState replica = Objects.requireNonNull(state.replica);
-    // A server announces a port and acknowledges its offset. A tool may only read.
-    return replica.listeningPort > 0 || replica.acknowledgedMs > 0
-        ? hasAcknowledged(replica, feed, index)
-        : replica.sentIndex >= index && client.outputBytes() == 0;
-  }
-
-  /** Asks a replica that has not acknowledged the index for its offset. */
-  private static boolean hasAcknowledged(ReplicaState replica, ReplicaFeed feed, long index) {
-    if (replica.acknowledgedMs > 0 && feed.indexAt(replica.acknowledgedOffset) >= index) {
-      return true;
-    }
-    feed.askForOffset();
-    return false;
+  /** Whether a replication id belongs to a replica of this shard. Waits for the shard thread. */
+  public boolean isOwnReplica(String id) {
+    Genesis genesis = shard.ask(durable::genesis);
+    // A shard serves no replica before its first record is committed.
+    return genesis != null && ReplicationIds.descendsFrom(id, genesis.incarnation());
   }
 
   /** Ends the connections of all who replicate from here. Shard thread only. */
@@ -203,21 +168,14 @@ public final class ReplicaFeeds implements AutoCloseable {
         // An importing shard keeps only some of the writes.
         continue;
       }
-      if (hasAcknowledged(said, each.getValue(), index)) {
+      ReplicaFeed feed = each.getValue();
+      if (said.acknowledgedMs > 0 && feed.indexAt(said.acknowledgedOffset) >= index) {
         copies++;
+      } else {
+        feed.askForOffset();
       }
     }
     return copies;
-  }
-
-  /**
-   * Names one feed's stream and nothing else: offsets count the bytes of that stream, so a replica
-   * of another feed, or of a replica that was promoted, must not be taken for one that can go on.
-   */
-  private String newId() {
-    byte[] id = new byte[ID_DIGITS / 2];
-    random.nextBytes(id);
-    return HexFormat.of().formatHex(id);
   }
 
   private void run(ReplicaFeed feed, ClientState client, BackgroundReservation memory) {

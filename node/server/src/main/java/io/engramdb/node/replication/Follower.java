@@ -9,7 +9,6 @@ import io.engramdb.node.shard.ShardState;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +25,10 @@ public final class Follower implements AutoCloseable {
     /** The address to report to the source; the host may be empty. Any thread. */
     Endpoint announced();
 
-    /** Starts to wait until the external replicas have all writes; the result polls that wait. */
-    BooleanSupplier drainReplicas();
+    /** Whether the id belongs to a replica of this shard. Any thread but the shard's. */
+    boolean isOwnReplica(String replicationId);
 
-    /**
-     * Leaves those who replicate from here: they begin anew once the data here are whole again. Two
-     * servers that follow each other would otherwise take each other's data away.
-     */
+    /** Leaves those who replicate from here: they begin anew once the data here are whole again. */
     void leaveReplicas();
 
     /** Host and port of the server to follow if the log does not say; none for nobody. */
@@ -47,11 +43,6 @@ public final class Follower implements AutoCloseable {
 
   /** Ended by a rollback. Its successor must pause, or it would copy and roll back in a loop. */
   private @Nullable Following rolledBack;
-
-  private @Nullable Drain drain;
-
-  /** The wait for the external replicas, before the source of this version is followed. */
-  private record Drain(long version, BooleanSupplier isOver) {}
 
   /** One server that is followed. */
   private record Following(BatchRunner runner, SourceReader reader, Thread thread) {}
@@ -77,18 +68,9 @@ public final class Follower implements AutoCloseable {
     if (!source.isDecided()) {
       followConfigured();
     }
-    if (source.exists() && (source.isReached() || replicasAreDrained(source))) {
-      drain = null;
+    if (source.exists()) {
       begin(source);
     }
-  }
-
-  private boolean replicasAreDrained(ReplicationSource source) {
-    if (drain == null || drain.version != source.version()) {
-      shard.endWaits();
-      drain = new Drain(source.version(), node.drainReplicas());
-    }
-    return drain.isOver.getAsBoolean();
   }
 
   private void followConfigured() {
@@ -100,7 +82,6 @@ public final class Follower implements AutoCloseable {
 
   private void begin(ReplicationSource source) {
     shard.endWaits();
-    node.leaveReplicas();
     ServerAddress address = node.address(source.host(), source.port());
     BatchRunner runner = new BatchRunner(shard, scheduler, node::leaveReplicas);
     SourceReader reader =
@@ -108,6 +89,7 @@ public final class Follower implements AutoCloseable {
             address,
             () -> node.address(address.host(), address.port()),
             node::announced,
+            node::isOwnReplica,
             source.offset(),
             runner,
             new ShardTarget(address, shard.keyspaces().count(), runner),

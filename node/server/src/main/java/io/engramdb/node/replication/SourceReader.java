@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class SourceReader implements Runnable {
   private final ServerAddress source;
   private final Supplier<ServerAddress> login;
   private final Supplier<Endpoint> announced;
+  private final Predicate<String> isOwnReplica;
   private final BatchRunner runner;
   private final ShardTarget target;
   private final InstantSource clock;
@@ -68,12 +70,14 @@ final class SourceReader implements Runnable {
    *
    * @param login asked before each attempt: a missing password may be set meanwhile
    * @param announced the address to report to the source
+   * @param isOwnReplica whether a replication id belongs to a replica of this shard
    * @param offset of the source, which the data here are of; -1: of none
    */
   SourceReader(
       ServerAddress source,
       Supplier<ServerAddress> login,
       Supplier<Endpoint> announced,
+      Predicate<String> isOwnReplica,
       long offset,
       BatchRunner runner,
       ShardTarget target,
@@ -81,6 +85,7 @@ final class SourceReader implements Runnable {
     this.source = source;
     this.login = login;
     this.announced = announced;
+    this.isOwnReplica = isOwnReplica;
     this.runner = runner;
     this.target = target;
     this.clock = clock;
@@ -170,6 +175,10 @@ final class SourceReader implements Runnable {
       long selected = here.selected();
       if (connected.resumeOrBegin(here.offset() < 0 ? "?" : here.replicationId(), here.offset())) {
         LOG.info("following {} from offset {} on", source, here.offset());
+      } else if (isOwnReplica.test(connected.replicationId())) {
+        // Its copy may lack the last writes, and it would receive the deletion of all keys.
+        throw new IOException(
+            "the source replicates from this shard: promote it once it has the last write");
       } else {
         selected = load(connected);
       }

@@ -7,7 +7,6 @@ import io.engramdb.node.replication.Follower;
 import io.engramdb.node.replication.ServerAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What this node is to who follows another server for it. */
@@ -51,8 +50,8 @@ record SourceSettings(Configuration configuration, ReplicaFeeds replicas) implem
   }
 
   @Override
-  public BooleanSupplier drainReplicas() {
-    return replicas.drain()::poll;
+  public boolean isOwnReplica(String replicationId) {
+    return replicas.isOwnReplica(replicationId);
   }
 
   @Override

@@ -137,33 +137,6 @@ class ReplicaTest {
   }
 
   @Test
-  void aLaggingReplicaGetsAllWritesOfANodeThatIsToldToFollowIt() throws Exception {
-    try (LoneNode node = node();
-        StockRedis replica = replicaOf(node);
-        RespSocket sleeper = new RespSocket(replica.port());
-        TextClient writer = new TextClient(node.port)) {
-      awaitCaughtUp(node, replica, "first");
-      sleeper.send("DEBUG SLEEP 3\r\n");
-      // More than the socket buffers hold.
-      for (int i = 0; i < 32; i++) {
-        writer.call("SET", "large", "x".repeat(1 << 20));
-      }
-      writer.call("SET", "marker", "last");
-      writer.call("REPLICAOF", "127.0.0.1", "" + replica.port());
-
-      Eventually.holds(
-          "the node disconnects its replica",
-          () -> replica.call("INFO", "replication").contains("master_link_status:down"));
-      assertEquals("last", replica.call("GET", "marker"));
-      replica.call("REPLICAOF", "NO", "ONE");
-      Eventually.holds(
-          "the node follows",
-          () -> writer.call("INFO", "replication").contains("master_link_status:up"));
-      assertEquals("last", writer.call("GET", "marker"));
-    }
-  }
-
-  @Test
   void aReplicaOfAPromotedReplicaBeginsAnew() throws Exception {
     try (LoneNode node = node();
         StockRedis one = replicaOf(node)) {
