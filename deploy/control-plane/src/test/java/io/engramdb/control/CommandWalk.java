@@ -54,6 +54,7 @@ final class CommandWalk {
       bgrewriteaof; bgsave; save; lastsave; role; failover; monitor; sync; psync ? -1
       replconf listening-port 1; client kill user engram_admin; client kill type normal
       client list; client no-evict on; client pause 1; client unblock 1; client unpause
+      client hold-expiry on
       cluster count-failure-reports x; cluster replicas x; cluster slaves x
       cluster getslotmigrations
       cluster migration status all; cluster flushslot 1; config get *; config resetstat
